@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  *
  * <p>An answer counts only if the server was a primary within the last second. Otherwise it is asked again, right behind the
  * command. So an idle client costs nothing, and what a replica granted in the first second after its demotion is
- * believed until the next renewal.
+ * believed until the next renewal. If the server answers the command but not the question, the command's outcome is unknown.
  */
 public final class RoleCheck {
 
@@ -31,8 +31,16 @@ public final class RoleCheck {
     private final CommandConnection connection;
     private final TimeSource time;
 
+    private static final String SILENT = "the server did not say whether it is a primary";
+
+    private enum Role {
+        PRIMARY,
+        REPLICA,
+        UNKNOWN
+    }
+
     /** @param proven whether the server has executed a command although it is a replica */
-    private record Question(long asked, CompletableFuture<Boolean> isReplica, AtomicBoolean proven) {}
+    private record Question(long asked, CompletableFuture<Role> role, AtomicBoolean proven) {}
 
     private final AtomicReference<Question> last;
 
@@ -43,7 +51,8 @@ public final class RoleCheck {
     }
 
     private Question unasked() {
-        return new Question(time.nanos() - INTERVAL, CompletableFuture.completedFuture(false), new AtomicBoolean());
+        return new Question(
+                time.nanos() - INTERVAL, CompletableFuture.completedFuture(Role.UNKNOWN), new AtomicBoolean());
     }
 
     /** The connection was opened again, and may lead to another server. */
@@ -51,26 +60,30 @@ public final class RoleCheck {
         last.set(unasked());
     }
 
-    /** Whether the server was asked within the last second, and did not call itself a replica. */
+    /** Whether the server was asked within the last second, and has answered that it is no replica. */
     boolean isPrimary() {
         Question known = last.get();
-        return isRecent(known) && !known.isReplica.getNow(true);
+        return isRecent(known) && known.role.getNow(Role.UNKNOWN) == Role.PRIMARY;
     }
 
     /** Sends a command, unless the server is known to be a replica, and asks the server for its role. */
     <T> CompletionStage<T> guard(Supplier<CompletionStage<T>> command) {
         Question known = last.get();
         if (known.proven.get()) {
-            return ask().isReplica
-                    .thenCompose(still -> still
-                            ? CompletableFuture.failedFuture(BackendUnavailableException.transientFailure(REASON, null))
-                            : command.get());
+            return ask().role
+                    .thenCompose(role -> role == Role.PRIMARY
+                            ? command.get()
+                            : CompletableFuture.failedFuture(
+                                    BackendUnavailableException.transientFailure(REASON, null)));
         }
         CompletionStage<T> answer = command.get();
         // Sent right behind the command, so that nobody waits for a second round trip.
         Question now = ask();
-        return answer.thenCompose(value -> now.isReplica.thenCompose(
-                isReplica -> isReplica ? refused(now) : CompletableFuture.completedFuture(value)));
+        return answer.thenCompose(value -> now.role.thenCompose(role -> switch (role) {
+            case PRIMARY -> CompletableFuture.completedFuture(value);
+            case REPLICA -> refused(now);
+            case UNKNOWN -> CompletableFuture.failedFuture(new OutcomeUnknownException(SILENT, null));
+        }));
     }
 
     private boolean isRecent(Question question) {
@@ -83,8 +96,15 @@ public final class RoleCheck {
         if (isRecent(known)) return known;
         Question next = new Question(time.nanos(), new CompletableFuture<>(), new AtomicBoolean());
         if (!last.compareAndSet(known, next)) return ask();
-        isReplica(connection)
-                .whenComplete((isReplica, failure) -> next.isReplica.complete(failure == null && isReplica));
+        isReplica(connection).whenComplete((isReplica, failure) -> {
+            if (failure == null) {
+                next.role.complete(isReplica ? Role.REPLICA : Role.PRIMARY);
+            } else {
+                // The next command asks again.
+                last.compareAndSet(next, unasked());
+                next.role.complete(Role.UNKNOWN);
+            }
+        });
         return next;
     }
 
