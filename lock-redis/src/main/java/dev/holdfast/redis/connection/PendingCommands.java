@@ -167,6 +167,7 @@ public final class PendingCommands {
         private final Consumer<RuntimeException> onFailure;
         private final Thread caller = Thread.currentThread();
         private final long startedNanos = time.nanos();
+        private final boolean alone = pending.isEmpty();
         private volatile int state = NEW;
 
         /** The reply to the command, while that to its {@code PING} is missing. Only the thread that delivers uses it. */
@@ -182,8 +183,12 @@ public final class PendingCommands {
             return outcome;
         }
 
-        /** For how long the command has been under way. */
-        public long elapsedNanos() {
+        /** Whether no other command was under way when this one began. */
+        public boolean wasAlone() {
+            return alone;
+        }
+
+        private long elapsedNanos() {
             return time.nanos() - startedNanos;
         }
 

@@ -97,7 +97,7 @@ final class LettuceCommand extends Command<String, String, List<String>> {
     @Override
     public void complete() {
         super.complete();
-        Polling.replied(pending.elapsedNanos());
+        Polling.replied(pending.wasAlone());
         received(getOutput());
     }
 

@@ -10,44 +10,60 @@ import org.jspecify.annotations.Nullable;
  * Lets an event loop look for work a moment longer before it sleeps. To wake a thread takes about as long as a command on a
  * near server, and a caller that waits for each reply has to wake the event loop twice for it.
  *
- * <p>The loop only does so while most replies come soon. So it sleeps at once when the server is further away, and when many
- * threads send commands: then there is mostly something to do, and they need the processor. Other threads that want the
- * processor have it first.
+ * <p>The loop waits for two things in turn: a reply, and the next command. It polls for each only while that mostly comes soon.
+ * So it does not poll for a server that is further away, nor for a caller that has other things to do. And it stops polling when
+ * commands overlap: their threads need the processor.
  */
 final class Polling implements SelectStrategy {
-
-    /**
-     * How long a reply may take, in nanoseconds, so that polling is worth its processor time. On loopback it takes some 65 µs
-     * for one thread, and 350 µs for 16.
-     */
-    static final long SHORT = 100_000;
 
     /** How long to look for work before sleeping, in nanoseconds. */
     static final long LONGEST = 200_000;
 
-    private static final double ENOUGH = 0.8;
-
-    private static final int MEMORY = 64;
-
     private static final FastThreadLocal<@Nullable Polling> OF_THIS_LOOP = new FastThreadLocal<>();
 
+    /** Whether something was true in four of five recent cases. */
+    private static final class Habit {
+
+        private double share;
+
+        void count(boolean seen) {
+            share += ((seen ? 1 : 0) - share) / 64;
+        }
+
+        boolean holds() {
+            return share > 0.8;
+        }
+    }
+
     private final LongSupplier nanoTime;
+    private final Habit oneAtATime = new Habit();
+    private final Habit repliesSoon = new Habit();
+    private final Habit commandsSoon = new Habit();
     private boolean begun;
-    private boolean waiting;
+    private Habit next = repliesSoon;
+
+    /** That of the present wait; null while the loop has work. */
+    private @Nullable Habit awaited;
+
     private long waitingSince;
 
-    /** Of the recent replies, from 0 to 1. */
-    private double shareOfShortReplies;
+    /** Whether the loop was last told to look again. Otherwise it has slept or worked since, and its wait is over. */
+    private boolean polls;
 
     Polling(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
 
-    /** Tells the event loop that runs this how long a reply has taken. */
-    static void replied(long nanos) {
+    /**
+     * Tells the event loop that runs this of a reply.
+     *
+     * @param alone whether no other command was under way when that one was sent
+     */
+    static void replied(boolean alone) {
         Polling polling = OF_THIS_LOOP.get();
-        if (polling != null)
-            polling.shareOfShortReplies += ((nanos < SHORT ? 1 : 0) - polling.shareOfShortReplies) / MEMORY;
+        if (polling == null) return;
+        polling.oneAtATime.count(alone);
+        polling.next = polling.commandsSoon;
     }
 
     @Override
@@ -56,23 +72,26 @@ final class Polling implements SelectStrategy {
             begun = true;
             OF_THIS_LOOP.set(this);
         }
-        boolean polls = shareOfShortReplies > ENOUGH;
-        int ready = hasTasks || polls ? selectNow.get() : 0;
-        if (hasTasks || ready > 0) {
-            waiting = false;
-            return ready;
-        }
-        if (!polls) return SELECT;
         long now = nanoTime.getAsLong();
-        if (!waiting) {
-            waiting = true;
+        if (awaited != null && !polls) {
+            awaited.count(now - waitingSince < LONGEST);
+            awaited = null;
+        }
+        polls = false;
+        if (hasTasks) {
+            next = repliesSoon;
+            return selectNow.get();
+        }
+        if (awaited == null) {
+            awaited = next;
+            next = repliesSoon;
             waitingSince = now;
         }
-        if (now - waitingSince < LONGEST) {
-            Thread.yield();
-            return CONTINUE;
-        }
-        waiting = false;
-        return SELECT;
+        if (!oneAtATime.holds() || !awaited.holds() || now - waitingSince >= LONGEST) return SELECT;
+        int ready = selectNow.get();
+        if (ready > 0) return ready;
+        polls = true;
+        Thread.yield();
+        return CONTINUE;
     }
 }

@@ -88,7 +88,10 @@ class LettuceCommandTest {
     void anEventLoopThatGetsItsRepliesSoonPollsForMore() throws Exception {
         Polling polling = new Polling(time::nanos);
         assertThat(polling.calculateStrategy(() -> 0, false)).isEqualTo(SelectStrategy.SELECT);
-        for (int i = 0; i < 200; i++) sent(pendingCommands).complete();
+        for (int i = 0; i < 200; i++) {
+            polling.calculateStrategy(() -> 1, false);
+            sent(pendingCommands).complete();
+        }
         assertThat(polling.calculateStrategy(() -> 0, false)).isEqualTo(SelectStrategy.CONTINUE);
     }
 

@@ -7,6 +7,7 @@ import io.lettuce.core.resource.Transports;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SelectStrategy;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -28,9 +29,29 @@ class PollingTest {
         }
     }
 
-    private void replies(int count, long nanos) {
-        assertThat(ask(0, true)).as("to a task").isZero();
-        for (int i = 0; i < count; i++) Polling.replied(nanos);
+    /** Lets the loop wait for so long, and returns for how long it has polled. */
+    private long waitFor(long nanos, boolean reply) {
+        long since = now;
+        boolean polls = true;
+        while (polls && now - since < nanos) {
+            polls = ask(0, false) == SelectStrategy.CONTINUE;
+            if (polls) now += 1000;
+        }
+        long polled = now - since;
+        now = since + nanos;
+        if (polls) assertThat(ask(reply ? 1 : 0, !reply)).isEqualTo(reply ? 1 : 0);
+        return polled;
+    }
+
+    /** For how long the loop has polled in the last of many commands: for the reply, and for the next command. */
+    private List<Long> polled(long untilReply, long untilCommand, boolean alone) {
+        List<Long> polled = List.of();
+        for (int i = 0; i < 200; i++) {
+            long forReply = waitFor(untilReply, true);
+            Polling.replied(alone);
+            polled = List.of(forReply, waitFor(untilCommand, false));
+        }
+        return polled;
     }
 
     @Test
@@ -39,35 +60,22 @@ class PollingTest {
     }
 
     @Test
-    void pollsForTheNextReplyWhereRepliesComeSoon() {
-        replies(200, NEAR);
-        assertThat(ask(0, false)).isEqualTo(SelectStrategy.CONTINUE);
-        assertThat(ask(1, false)).isOne();
-        assertThat(ask(0, true)).isZero();
+    void pollsOnlyForWhatComesSoon() {
+        assertThat(polled(NEAR, NEAR, true)).containsExactly(NEAR, NEAR);
+        assertThat(polled(FAR, NEAR, true)).containsExactly(0L, NEAR);
+        assertThat(polled(NEAR, FAR, true)).containsExactly(NEAR, 0L);
+        assertThat(polled(FAR, FAR, true)).containsExactly(0L, 0L);
     }
 
     @Test
     void sleepsWhenNothingComesForAWhile() {
-        replies(200, NEAR);
-        long since = now;
-        while (ask(0, false) == SelectStrategy.CONTINUE) now += 1000;
-        assertThat(now - since).isEqualTo(Polling.LONGEST);
-        assertThat(ask(0, false)).as("after it has slept").isEqualTo(SelectStrategy.CONTINUE);
+        polled(NEAR, NEAR, true);
+        assertThat(waitFor(FAR, true)).isEqualTo(Polling.LONGEST);
     }
 
     @Test
-    void sleepsAtOnceAgainAfterSomeLateReplies() {
-        replies(200, NEAR);
-        replies(64, FAR);
-        assertThat(ask(0, false)).isEqualTo(SelectStrategy.SELECT);
-    }
-
-    @Test
-    void neverPollsForAServerThatIsFarAwayOrBusy() {
-        for (int i = 0; i < 200; i++) {
-            replies(1, FAR);
-            assertThat(ask(0, false)).isEqualTo(SelectStrategy.SELECT);
-        }
+    void neverPollsWhileSeveralCommandsAreUnderWay() {
+        assertThat(polled(NEAR, NEAR, false)).containsExactly(0L, 0L);
     }
 
     @Test
