@@ -2,10 +2,7 @@ package dev.holdfast.counter;
 
 import dev.holdfast.counter.spi.Answer;
 import dev.holdfast.counter.spi.Operation;
-import dev.holdfast.lock.internal.Blocking;
-import dev.holdfast.lock.internal.Failures;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -91,14 +88,5 @@ class Call<T> extends CompletableFuture<T> {
     final void deliver() {
         if (failure != null) completeExceptionally(failure);
         else complete(result);
-    }
-
-    /** Waits for the result. An interrupt does not end the wait; the flag is set again. */
-    final T await() {
-        try {
-            return Blocking.join(this);
-        } catch (CompletionException e) {
-            throw Failures.thrown(e);
-        }
     }
 }

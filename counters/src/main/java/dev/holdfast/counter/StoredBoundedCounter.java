@@ -3,6 +3,7 @@ package dev.holdfast.counter;
 import dev.holdfast.counter.spi.Answer;
 import dev.holdfast.counter.spi.Bounds;
 import dev.holdfast.counter.spi.Operation;
+import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Check;
 import java.time.Duration;
 import java.util.List;
@@ -54,7 +55,7 @@ final class StoredBoundedCounter implements BoundedCounter {
 
     @Override
     public long get() {
-        return submit(readCall(true)).await();
+        return Futures.join(submit(readCall(true)));
     }
 
     @Override
@@ -113,7 +114,7 @@ final class StoredBoundedCounter implements BoundedCounter {
     }
 
     private BoundedAddition add(long delta, boolean saturating) {
-        BoundedAddition added = submit(addCall(true, delta, saturating)).await();
+        BoundedAddition added = Futures.join(submit(addCall(true, delta, saturating)));
         if (securing != null) engine.steps.await(securing.copied());
         return added;
     }

@@ -2,6 +2,7 @@ package dev.holdfast.counter;
 
 import dev.holdfast.counter.spi.Answer;
 import dev.holdfast.counter.spi.Operation;
+import dev.holdfast.lock.internal.Futures;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -163,7 +164,7 @@ final class StoredCounter implements AtomicCounter {
     }
 
     private <T> T await(Operation operation, Function<Answer.Done, T> resultOf) {
-        T result = call(true, operation, resultOf).await();
+        T result = Futures.join(call(true, operation, resultOf));
         if (securing != null && operation.changes()) engine.steps.await(securing.copied());
         return result;
     }
