@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** The settings that all clients of one {@link Holdfast} share. Opens these clients. */
 record Clients(
         Duration patience,
+        Duration tokenMemory,
         @Nullable LockListener lockListener,
         @Nullable LockTracer lockTracer,
         @Nullable CounterListener counterListener,
@@ -25,7 +26,8 @@ record Clients(
         TimeSource time) {
 
     Locks locks(LeaseStore store) {
-        Locks.Builder builder = Locks.builder(store).patience(patience).time(time);
+        Locks.Builder builder =
+                Locks.builder(store).patience(patience).tokenMemory(tokenMemory).time(time);
         if (lockListener != null) builder.listener(lockListener);
         if (lockTracer != null) builder.tracer(lockTracer);
         if (callbacks != null) builder.callbacks(callbacks);

@@ -393,6 +393,7 @@ public class Holdfast implements AutoCloseable {
 
         private @Nullable RedisTransport existing;
         private Duration patience = Duration.ofSeconds(2);
+        private Duration tokenMemory = Locks.MAX_TOKEN_MEMORY;
         private @Nullable LockListener lockListener;
         private @Nullable LockTracer lockTracer;
         private @Nullable CounterListener counterListener;
@@ -446,6 +447,19 @@ public class Holdfast implements AutoCloseable {
          */
         public Builder patience(Duration patience) {
             this.patience = Check.duration("patience", patience, Check.MAX_WAIT);
+            return this;
+        }
+
+        /**
+         * Sets for how long the last fencing token of a name is kept after its release. Default: 48 h. See {@link
+         * Locks.Builder#tokenMemory(Duration)}.
+         *
+         * @param tokenMemory from 1 minute to 48 h
+         * @return this builder
+         */
+        public Builder tokenMemory(Duration tokenMemory) {
+            this.tokenMemory =
+                    Check.duration("tokenMemory", tokenMemory, Locks.MIN_TOKEN_MEMORY, Locks.MAX_TOKEN_MEMORY);
             return this;
         }
 
@@ -614,7 +628,8 @@ public class Holdfast implements AutoCloseable {
         }
 
         private Clients clients(TimeSource time) {
-            return new Clients(patience, lockListener, lockTracer, counterListener, callbacks, application, time);
+            return new Clients(
+                    patience, tokenMemory, lockListener, lockTracer, counterListener, callbacks, application, time);
         }
     }
 }

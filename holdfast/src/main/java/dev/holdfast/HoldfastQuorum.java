@@ -201,6 +201,19 @@ public final class HoldfastQuorum implements AutoCloseable {
         }
 
         /**
+         * Sets for how long the last fencing token of a name is kept after its release. Default: 48 h. See {@link
+         * Locks.Builder#tokenMemory(Duration)}.
+         *
+         * @param tokenMemory from 1 minute to 48 h
+         * @return this builder
+         */
+        public Builder tokenMemory(Duration tokenMemory) {
+            return with(
+                    Check.duration("tokenMemory", tokenMemory, Locks.MIN_TOKEN_MEMORY, Locks.MAX_TOKEN_MEMORY),
+                    Locks.Builder::tokenMemory);
+        }
+
+        /**
          * Sets a namespace: all keys and channels begin with this name and a colon. Default: none. See {@link
          * Holdfast.Builder#namespace}.
          *

@@ -36,6 +36,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Locks implements AutoCloseable {
 
+    /** The shortest {@linkplain Builder#tokenMemory token memory}: 1 minute. */
+    public static final Duration MIN_TOKEN_MEMORY = Duration.ofMinutes(1);
+
+    /** The longest {@linkplain Builder#tokenMemory token memory}, and the default: 48 h. */
+    public static final Duration MAX_TOKEN_MEMORY = Duration.ofHours(48);
+
     /** With more, their releases would keep the renewals of others waiting. */
     private static final int MOST_TOGETHER = 10_000;
 
@@ -162,6 +168,7 @@ public final class Locks implements AutoCloseable {
         private @Nullable LockListener listener;
         private @Nullable LockTracer tracer;
         private Duration patience = Duration.ofSeconds(2);
+        private Duration tokenMemory = MAX_TOKEN_MEMORY;
         private Executor callbacks = CallbackExecutors.DEFAULT;
         private TimeSource time = TimeSource.system();
         private String application = "";
@@ -207,6 +214,23 @@ public final class Locks implements AutoCloseable {
          */
         public Builder patience(Duration patience) {
             this.patience = Check.duration("patience", patience, Check.MAX_WAIT);
+            return this;
+        }
+
+        /**
+         * Sets for how long the last fencing token of a name is kept after its release. Default: 48 h.
+         *
+         * <p>Redis needs some 90 bytes for each name during that time. Shorten it if you lock many names once each, such as order
+         * ids. After it the server's clock alone makes tokens grow, so choose more than that clock may ever be set back by.
+         *
+         * <p>A shorter time costs one more command for each release, for which nobody waits. If it does not arrive, as when the
+         * process ends, the token is kept for 48 h. So is that of a lease that is released within its minimum hold.
+         *
+         * @param tokenMemory from 1 minute to 48 h
+         * @return this builder
+         */
+        public Builder tokenMemory(Duration tokenMemory) {
+            this.tokenMemory = Check.duration("tokenMemory", tokenMemory, MIN_TOKEN_MEMORY, MAX_TOKEN_MEMORY);
             return this;
         }
 
@@ -263,8 +287,8 @@ public final class Locks implements AutoCloseable {
          * @throws BackendUnavailableException if the store cannot be reached or refuses
          */
         public Locks build() {
-            LockClient client =
-                    new LockClient(store, listener, tracer, patience, callbacks, time, application, clientId, random);
+            LockClient client = new LockClient(
+                    store, listener, tracer, patience, tokenMemory, callbacks, time, application, clientId, random);
             client.tell(listener -> listener.opened(client.occupancy));
             return new Locks(client);
         }

@@ -6,7 +6,9 @@ import dev.holdfast.lock.spi.Copies;
 import dev.holdfast.lock.spi.Subscription;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -68,6 +70,11 @@ public abstract class ForwardingTransport implements RedisTransport {
     @Override
     public List<RedisTransport> nodes() {
         return delegate.nodes().stream().map(this::node).toList();
+    }
+
+    @Override
+    public Optional<Executor> writer() {
+        return delegate.writer();
     }
 
     @Override

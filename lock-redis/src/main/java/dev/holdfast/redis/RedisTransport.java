@@ -5,8 +5,10 @@ import dev.holdfast.lock.spi.Copies;
 import dev.holdfast.lock.spi.Subscription;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -89,6 +91,15 @@ public interface RedisTransport extends AutoCloseable {
      */
     default List<RedisTransport> nodes() {
         return List.of(this);
+    }
+
+    /**
+     * {@return the thread that writes the commands of all callers, such as an event loop} What callers ask before that thread
+     * gets to it may share one command, whatever its keys. Empty if there is no such thread, if it is not known yet, and for a
+     * cluster. Does not block, and the tasks must not.
+     */
+    default Optional<Executor> writer() {
+        return Optional.empty();
     }
 
     /**

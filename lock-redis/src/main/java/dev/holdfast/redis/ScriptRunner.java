@@ -160,9 +160,10 @@ public final class ScriptRunner {
             CompletableFuture<List<String>> answer, Script script, String request, List<String> reply) {
         List<String> parts = reply.size() == 1 ? List.of(reply.get(0).split(" ")) : reply;
         int last = parts.size() - 1;
-        if (last >= 1 && (parts.get(last) + "\n").startsWith(request + "\n")) {
+        String[] lines = last < 1 ? new String[0] : parts.get(last).split("\n");
+        if (lines.length > 0 && lines[0].equals(request)) {
             answer.complete(parts.subList(0, last));
-            parts.get(last).lines().skip(1).forEach(this::send);
+            for (int i = 1; i < lines.length; i++) send(lines[i]);
             return;
         }
         try {

@@ -72,6 +72,7 @@ public final class LockClient implements GrantListener {
     final AtomicInteger releasesUnderWay = new AtomicInteger();
 
     final Duration patience;
+    final Duration tokenMemory;
     final ClaimLength claims = new ClaimLength();
     final SharedNames sharedNames;
     public final ClientQueries inquiries;
@@ -103,6 +104,7 @@ public final class LockClient implements GrantListener {
             @Nullable LockListener listener,
             @Nullable LockTracer tracer,
             Duration patience,
+            Duration tokenMemory,
             Executor callbacks,
             TimeSource time,
             String application,
@@ -112,6 +114,7 @@ public final class LockClient implements GrantListener {
         this.listeners = listener == null ? null : new Listeners<>(LockListener.class, List.of(listener));
         this.tracer = tracer;
         this.patience = patience;
+        this.tokenMemory = tokenMemory;
         this.callbacks = callbacks;
         this.time = time;
         this.random = random;

@@ -1,5 +1,6 @@
 package dev.holdfast.lock.engine;
 
+import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.TimerQueue;
@@ -209,8 +210,8 @@ final class RetryingRelease {
             return;
         }
         client.timers.cancel(patienceTimer);
-        if (storeLease != null && storeLease.isFromTheFuture())
-            client.store.keepNumber(name, owner.mode().kind());
+        if (!client.tokenMemory.equals(Locks.MAX_TOKEN_MEMORY) || (storeLease != null && storeLease.isFromTheFuture()))
+            client.store.keepNumber(name, owner.mode().kind(), client.tokenMemory);
         outcome.complete(
                 storeLease == null
                         ? ReleaseOutcome.RELEASED

@@ -193,6 +193,15 @@ public final class QuorumLeaseStore implements LeaseStore {
                 new UnsupportedOperationException("a quorum does not take several locks in one step"));
     }
 
+    @Override
+    public void keepNumber(String name, Kind kind, Duration time) {
+        for (Member member : quorum.members)
+            member.tell(store -> {
+                store.keepNumber(name, kind, time);
+                return CompletableFuture.completedFuture(null);
+            });
+    }
+
     // ---- what a quorum does not support
 
     @Override

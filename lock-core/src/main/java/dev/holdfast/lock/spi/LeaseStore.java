@@ -271,14 +271,15 @@ public interface LeaseStore extends AutoCloseable {
     }
 
     /**
-     * Asks the store not to forget the number of the last grant before its clock has passed it. Called after the release of a
-     * grant from the future: the store's clock was ahead when it was made. Otherwise later grants could have smaller numbers.
-     * Does nothing unless overridden, nor if somebody holds the name.
+     * Tells the store for how long to keep the number of the last grant. Called after a release if the client has a {@linkplain
+     * dev.holdfast.lock.Locks.Builder#tokenMemory token memory} of its own, or if the store's clock was ahead at the grant: later
+     * grants could have smaller numbers then. Does nothing unless overridden, nor if somebody holds the name. Does not block.
      *
      * @param name the name that was released
      * @param kind what it stands for
+     * @param time counts from now, or from when the store's clock has passed the number
      */
-    default void keepNumber(String name, Kind kind) {}
+    default void keepNumber(String name, Kind kind, Duration time) {}
 
     /**
      * A view of this store as a member of a quorum; see {@link dev.holdfast.lock.quorum.QuorumLeaseStore}. The member

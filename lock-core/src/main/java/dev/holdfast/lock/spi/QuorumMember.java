@@ -39,6 +39,11 @@ public abstract class QuorumMember implements LeaseStore {
     }
 
     @Override
+    public void keepNumber(String name, Kind kind, Duration time) {
+        store.keepNumber(name, kind, time);
+    }
+
+    @Override
     public Subscription subscribe(String client, GrantListener listener) {
         return store.subscribe(client, listener);
     }

@@ -205,8 +205,8 @@ public final class FaultyStore implements LeaseStore {
     }
 
     @Override
-    public void keepNumber(String name, Kind kind) {
-        store.keepNumber(name, kind);
+    public void keepNumber(String name, Kind kind, Duration time) {
+        store.keepNumber(name, kind, time);
     }
 
     /** From now on the store behind this one is that quorum member. */

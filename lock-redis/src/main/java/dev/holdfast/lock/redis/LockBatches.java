@@ -22,24 +22,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Combines renewals or releases that are due together into few commands. A batch has locks with the same lease time
  * and, in a cluster, the same slot. Other kinds of names are sent separately, and so are operations that cause the
- * server to refuse a whole batch.
+ * server to refuse a whole batch. A release travels here as a renewal for no time.
  */
 final class LockBatches {
 
     /** A server executes nothing else during a script; this many operations take it about a millisecond. */
     private static final int MAX_BATCH = 100;
-
-    /** The renewal or release of one name. For a release the lease is zero. */
-    private record Operation(String name, OwnerId owner, Duration lease, OwnerId next) {
-
-        static Operation of(Renewal renewal) {
-            return new Operation(renewal.name(), renewal.owner(), renewal.lease(), renewal.next());
-        }
-
-        Renewal renewal() {
-            return new Renewal(name, owner, lease, next);
-        }
-    }
 
     /** @param slot always 0 without a cluster */
     private record Group(Duration lease, int slot) {}
@@ -47,7 +35,7 @@ final class LockBatches {
     private final RedisLeaseStore store;
     private final Script script;
     private final Function<String, List<String>> keys;
-    private final Function<Operation, CompletionStage<Boolean>> single;
+    private final Function<Renewal, CompletionStage<Boolean>> single;
     private final boolean bySlot;
     private final Map<Group, Batch> open = new HashMap<>();
 
@@ -58,7 +46,7 @@ final class LockBatches {
             RedisLeaseStore store,
             Script script,
             Function<String, List<String>> keys,
-            Function<Operation, CompletionStage<Boolean>> single,
+            Function<Renewal, CompletionStage<Boolean>> single,
             boolean bySlot) {
         this.store = store;
         this.script = script;
@@ -71,16 +59,12 @@ final class LockBatches {
     static List<CompletionStage<Boolean>> renew(RedisLeaseStore store, boolean bySlot, List<Renewal> renewals) {
         LockBatches renewing = renewing(store, LockScripts.RENEW_ALL, KeyLayout.LOCK::heldKeys, bySlot);
         LockBatches again = renewing(store, LockScripts.RENEW_AGAIN, KeyLayout.LOCK::holdersKey, bySlot);
-        LockBatches replacing = new LockBatches(
-                store,
-                LockScripts.REPLACE,
-                KeyLayout.LOCK::heldKeys,
-                operation -> store.replace(operation.renewal()),
-                bySlot);
+        LockBatches replacing =
+                new LockBatches(store, LockScripts.REPLACE, KeyLayout.LOCK::heldKeys, store::replace, bySlot);
         List<CompletionStage<Boolean>> answers = new ArrayList<>(renewals.size());
         for (Renewal renewal : renewals) {
             LockBatches batches = renewal.replacesOwner() ? replacing : renewal.repeats() ? again : renewing;
-            answers.add(batches.add(Operation.of(renewal)));
+            answers.add(batches.add(renewal));
         }
         again.send();
         renewing.send();
@@ -107,8 +91,7 @@ final class LockBatches {
                 operation -> store.leave(operation.name(), operation.owner()),
                 bySlot);
         List<CompletionStage<Boolean>> answers = new ArrayList<>(leaves.size());
-        for (Leave leave : leaves)
-            answers.add(leaving.add(new Operation(leave.name(), leave.owner(), Duration.ZERO, leave.owner())));
+        for (Leave leave : leaves) answers.add(leaving.add(new Renewal(leave.name(), leave.owner(), Duration.ZERO)));
         leaving.send();
         return answers;
     }
@@ -118,7 +101,7 @@ final class LockBatches {
         open.values().forEach(Batch::send);
     }
 
-    private CompletionStage<Boolean> add(Operation operation) {
+    private CompletionStage<Boolean> add(Renewal operation) {
         if (operation.owner().mode().kind() != Kind.LOCK) return single.apply(operation);
         Batch batch = batchFor(operation.lease(), bySlot ? slotOf(operation) : 0);
         CompletionStage<Boolean> answer = batch.add(operation);
@@ -137,7 +120,7 @@ final class LockBatches {
         return batch;
     }
 
-    private static int slotOf(Operation operation) {
+    private static int slotOf(Renewal operation) {
         return Slots.of(KeyLayout.LOCK.heldKeys(operation.name()).get(0));
     }
 
@@ -145,14 +128,14 @@ final class LockBatches {
     private final class Batch {
 
         private final Group group;
-        private final List<Operation> operations = new ArrayList<>();
+        private final List<Renewal> operations = new ArrayList<>();
         private final List<CompletableFuture<Boolean>> answers = new ArrayList<>();
 
         Batch(Group group) {
             this.group = group;
         }
 
-        CompletionStage<Boolean> add(Operation operation) {
+        CompletionStage<Boolean> add(Renewal operation) {
             CompletableFuture<Boolean> answer = new CompletableFuture<>();
             operations.add(operation);
             answers.add(answer);
@@ -167,13 +150,9 @@ final class LockBatches {
             if (operations.size() == 1) sendAlone(0);
             else
                 store.run(script, keys(), args()).whenComplete((reply, failure) -> {
-                    if (failure == null && script == LockScripts.RENEW_AGAIN)
-                        renewedAgain(RedisLeaseStore.isYes(reply));
-                    else
-                        for (int i = 0; i < answers.size(); i++) {
-                            if (failure == null) complete(i, reply.get(0).charAt(i));
-                            else fail(i, Futures.cause(failure));
-                        }
+                    if (failure != null) for (int i = 0; i < answers.size(); i++) fail(i, Futures.cause(failure));
+                    else if (script == LockScripts.RENEW_AGAIN) renewedAgain(RedisLeaseStore.isYes(reply));
+                    else complete(reply.get(0).replace(";", ""));
                 });
         }
 
@@ -190,27 +169,35 @@ final class LockBatches {
 
         private List<String> keys() {
             List<String> together = new ArrayList<>(4 * operations.size());
-            for (Operation operation : operations) together.addAll(keys.apply(operation.name()));
+            for (Renewal operation : operations) together.addAll(keys.apply(operation.name()));
             return together;
         }
 
         private List<String> args() {
-            List<String> args = new ArrayList<>(List.of(ids(Operation::owner)));
-            if (script == LockScripts.REPLACE) args.add(ids(Operation::next));
-            Duration lease = operations.get(0).lease();
-            if (!lease.isZero()) args.add(Long.toString(lease.toMillis()));
+            List<String> args = new ArrayList<>();
+            if (script == LockScripts.LEAVE_ALL) {
+                for (Renewal operation : operations)
+                    args.addAll(LockScripts.leaving(operation.owner().text()));
+                return args;
+            }
+            args.add(ids(Renewal::owner));
+            if (script == LockScripts.REPLACE) args.add(ids(Renewal::next));
+            args.add(Long.toString(group.lease.toMillis()));
             return args;
         }
 
-        private String ids(Function<Operation, OwnerId> id) {
+        private String ids(Function<Renewal, OwnerId> id) {
             StringJoiner ids = new StringJoiner(" ");
-            for (Operation operation : operations) ids.add(id.apply(operation).text());
+            for (Renewal operation : operations) ids.add(id.apply(operation).text());
             return ids.toString();
         }
 
-        private void complete(int i, char answer) {
-            if (answer == 'x') sendAlone(i);
-            else answers.get(i).complete(answer == '1');
+        /** @param letters one for each operation */
+        private void complete(String letters) {
+            for (int i = 0; i < answers.size(); i++) {
+                if (letters.charAt(i) == 'x') sendAlone(i);
+                else answers.get(i).complete(letters.charAt(i) == '1');
+            }
         }
 
         /** A permanent refusal may concern only one of the names, so each is repeated separately. */

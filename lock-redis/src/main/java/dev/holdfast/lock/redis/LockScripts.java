@@ -1,12 +1,14 @@
 package dev.holdfast.lock.redis;
 
 import dev.holdfast.redis.Script;
+import java.util.List;
 
 /** The scripts of locks, semaphores and read/write locks. */
 final class LockScripts {
 
     static final Script ACQUIRE = load("lock_acquire.lua");
     static final Script ACQUIRE_ALL = load("lock_all.lua");
+    static final Script EACH = load("lock_each.lua");
     static final Script RENEW = upkeep(load("lock_renew.lua")).asRenewal();
     static final Script RENEW_ALL = upkeep(load("lock_renew_all.lua")).asRenewal();
     static final Script RENEW_AGAIN = upkeep(load("lock_renew_again.lua")).asRenewal();
@@ -14,7 +16,7 @@ final class LockScripts {
     static final Script KEEP = upkeep(load("lock_keep.lua"));
     static final Script RAISE = load("lock_raise.lua");
     static final Script LEAVE = upkeep(load("lock_leave.lua"));
-    static final Script LEAVE_ALL = upkeep(load("lock_leave_all.lua"));
+    static final Script LEAVE_ALL = upkeep(EACH);
     static final Script LEAVE_AFTER = upkeep(load("lock_leave_after.lua"));
     static final Script YIELD = upkeep(load("lock_yield.lua"));
 
@@ -43,6 +45,11 @@ final class LockScripts {
      */
     private static Script upkeep(Script script) {
         return script.allowOom().asUpkeep();
+    }
+
+    /** The arguments of a step of {@link #EACH} in which this owner leaves. */
+    static List<String> leaving(String owner) {
+        return List.of(owner, "", "");
     }
 
     static Script load(String file) {

@@ -12,6 +12,7 @@ import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.spi.Permits;
 import dev.holdfast.lock.spi.Reply;
 import dev.holdfast.lock.spi.Subscription;
+import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.Script;
@@ -30,7 +31,7 @@ import java.util.stream.Collectors;
  * Stores leases in Redis, with one script for each operation.
  *
  * <p><b>Keys.</b> A lock named N has three keys in one cluster slot: {@code holdfast:{N}:lock} has the holder's id
- * for as long as the lease lasts; {@code holdfast:{N}:fence} has the number of the last grant, for 48 h after the
+ * for as long as the lease lasts; {@code holdfast:{N}:fence} has the number of the last grant, by default for 48 h after the
  * grant or its last renewal; {@code holdfast:{N}:queue} has the ids of waiting owners while there are any. A
  * semaphore has {@code permits}, {@code permits-fence}, {@code permits-size} and {@code permits-queue}, a read/write
  * lock has {@code rw}, {@code rw-fence} and {@code rw-queue}; their holders are a set.
@@ -52,13 +53,13 @@ public final class RedisLeaseStore implements LeaseStore {
     private static final String PREVIOUS_SIZES = "sizes}:permits-size";
 
     private final RedisTransport transport;
-    private final ScriptRunner scripts;
+    private final Outbox outbox;
     private final boolean owning;
     private volatile boolean closed;
 
     private RedisLeaseStore(RedisTransport transport, boolean owning) {
         this.transport = Check.notNull("transport", transport);
-        this.scripts = new ScriptRunner(transport);
+        this.outbox = new Outbox(transport, TimeSource.system());
         this.owning = owning;
     }
 
@@ -137,7 +138,8 @@ public final class RedisLeaseStore implements LeaseStore {
         if (closed) return CompletableFuture.failedFuture(closed());
         KeyLayout layout = KeyLayout.of(owner.mode().kind());
         List<String> args = List.of(owner.text(), millis(lease));
-        return scripts.runThenWait(layout.renew, layout.heldKeys(name), args, wanted, timeout)
+        return new ScriptRunner(transport)
+                .runThenWait(layout.renew, layout.heldKeys(name), args, wanted, timeout)
                 .thenApply(waited -> isYes(waited.answer()) ? Optional.of(waited.reached()) : Optional.empty());
     }
 
@@ -210,8 +212,8 @@ public final class RedisLeaseStore implements LeaseStore {
     }
 
     @Override
-    public void keepNumber(String name, Kind kind) {
-        run(LockScripts.KEEP, KeyLayout.of(kind).heldKeys(name).subList(0, 2), List.of());
+    public void keepNumber(String name, Kind kind, Duration time) {
+        run(LockScripts.KEEP, KeyLayout.of(kind).heldKeys(name).subList(0, 2), List.of(millis(time)));
     }
 
     @Override
@@ -268,6 +270,7 @@ public final class RedisLeaseStore implements LeaseStore {
     @Override
     public void close() {
         closed = true;
+        outbox.close();
         if (owning) transport.close();
     }
 
@@ -301,7 +304,7 @@ public final class RedisLeaseStore implements LeaseStore {
     }
 
     CompletionStage<List<String>> run(Script script, List<String> keys, List<String> args) {
-        return closed ? CompletableFuture.failedFuture(closed()) : scripts.run(script, keys, args);
+        return closed ? CompletableFuture.failedFuture(closed()) : outbox.run(script, keys, args);
     }
 
     /** The servers behind this store, each of which has a part of the data. */

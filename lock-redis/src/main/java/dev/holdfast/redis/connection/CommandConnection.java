@@ -3,8 +3,10 @@ package dev.holdfast.redis.connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /**
  * A connection for commands to one server. It reconnects by itself. A command is written at most once, and its stage
@@ -62,6 +64,11 @@ public interface CommandConnection {
      * A connection that consists of several does not tell.
      */
     default void whenReopened(Runnable task) {}
+
+    /** See {@link dev.holdfast.redis.RedisTransport#writer()}. */
+    default Optional<Executor> writer() {
+        return Optional.empty();
+    }
 
     /** Whether the connection is open, as far as this client knows. */
     boolean isUp();

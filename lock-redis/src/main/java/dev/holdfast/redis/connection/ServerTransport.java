@@ -11,9 +11,11 @@ import dev.holdfast.redis.ServerTraits;
 import dev.holdfast.redis.Waited;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -102,6 +104,11 @@ public final class ServerTransport implements RedisTransport {
     @Override
     public ConnectionStatus connectionStatus() {
         return connection.isUp() ? ConnectionStatus.CONNECTED : ConnectionStatus.disconnected(null);
+    }
+
+    @Override
+    public Optional<Executor> writer() {
+        return traits.cluster() ? Optional.empty() : connection.writer();
     }
 
     @Override

@@ -15,8 +15,10 @@ import dev.holdfast.redis.connection.PubSubConnection;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -178,6 +180,12 @@ public final class DeferredTransport implements RedisTransport {
         return transport == null
                 ? ConnectionStatus.disconnected(notConnectedException())
                 : transport.connectionStatus();
+    }
+
+    @Override
+    public Optional<Executor> writer() {
+        RedisTransport transport = delegate;
+        return transport == null ? Optional.empty() : transport.writer();
     }
 
     @Override

@@ -25,8 +25,10 @@ import dev.holdfast.redis.failover.PrimaryResolver.PrimaryStatus;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -189,6 +191,12 @@ public final class PrimaryTransport implements RedisTransport {
         PrimaryConnection server = serving;
         if (server != null) return server.transport().connectionStatus();
         return ConnectionStatus.disconnected(lastFailure instanceof BackendUnavailableException known ? known : null);
+    }
+
+    @Override
+    public Optional<Executor> writer() {
+        PrimaryConnection server = serving;
+        return server == null ? Optional.empty() : server.transport().writer();
     }
 
     @Override

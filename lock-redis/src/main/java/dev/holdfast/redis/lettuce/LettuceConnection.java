@@ -8,10 +8,13 @@ import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.protocol.DefaultEndpoint;
+import io.netty.util.internal.ThreadExecutorMap;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +28,9 @@ final class LettuceConnection implements CommandConnection {
     private final Function<Duration, CompletionStage<CommandConnection>> openAnother;
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile Runnable whenReopened = () -> {};
+
+    /** Lettuce does not say which one serves a connection. It is the one that delivers the replies. */
+    private volatile @Nullable Executor eventLoop;
 
     /**
      * @param openAnother opens another connection like this one; the duration is added to its command timeout
@@ -59,6 +65,8 @@ final class LettuceConnection implements CommandConnection {
         // no server.
         if (closed.get() || !connection.isOpen()) return pendingCommands.notSent(closed.get());
         LettuceCommand command = new LettuceCommand(parts, ping, pendingCommands);
+        if (eventLoop == null)
+            command.pending().outcome().thenRun(() -> eventLoop = ThreadExecutorMap.currentExecutor());
         try {
             if (withoutTimeouts == null) command.writeTo(connection::dispatch, connection::dispatch);
             else command.writeTo(withoutTimeouts::write, withoutTimeouts::write);
@@ -76,6 +84,11 @@ final class LettuceConnection implements CommandConnection {
     @Override
     public void whenReopened(Runnable task) {
         whenReopened = task;
+    }
+
+    @Override
+    public Optional<Executor> writer() {
+        return Optional.ofNullable(eventLoop);
     }
 
     @Override
@@ -100,6 +113,7 @@ final class LettuceConnection implements CommandConnection {
          */
         @Override
         public void onRedisDisconnected(RedisChannelHandler<?, ?> connection) {
+            eventLoop = null;
             pendingCommands.broken(new RedisConnectionException("the connection broke"));
         }
 

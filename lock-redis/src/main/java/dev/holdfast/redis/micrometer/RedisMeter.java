@@ -12,7 +12,7 @@ public enum RedisMeter {
     /** The meter {@code holdfast.redis.roundtrip}. */
     ROUND_TRIP(timer(
             "holdfast.redis.roundtrip",
-            "Time from sending a script to the server's answer. Errors that the server answers count too",
+            "Time from sending a script to the server's answer. Errors that the server answers count too. Locks that share a command count once, as `lock_each`",
             new MeterTag("script", "name of the script's file; `other` above 250 of them"))),
     /** The meter {@code holdfast.redis.failures}. */
     FAILURES(counter(

@@ -9,9 +9,11 @@ import dev.holdfast.redis.connection.PendingCommands;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.redisson.client.RedisClient;
@@ -87,6 +89,12 @@ final class RedissonConnection implements CommandConnection {
     @Override
     public void whenReopened(Runnable task) {
         whenReopened = task;
+    }
+
+    @Override
+    public Optional<Executor> writer() {
+        return Optional.ofNullable(reconnecting.current())
+                .map(connection -> connection.getChannel().eventLoop());
     }
 
     @Override

@@ -16,8 +16,10 @@ import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig.SlidingWindowT
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -105,6 +107,12 @@ public final class CircuitBreakingTransport extends ForwardingTransport {
                 .permittedNumberOfCallsInHalfOpenState(3)
                 .maxWaitDurationInHalfOpenState(Duration.ofSeconds(10))
                 .build();
+    }
+
+    /** None: the breaker counts each call, and lets a release pass where it rejects an acquisition. */
+    @Override
+    public Optional<Executor> writer() {
+        return Optional.empty();
     }
 
     @Override

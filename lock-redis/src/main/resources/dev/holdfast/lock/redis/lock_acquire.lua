@@ -36,7 +36,7 @@ end
 local owner, lease = ARGV[1], ARGV[2]
 local state = redis.call('MGET', KEYS[1], KEYS[2])
 local holder, fence = state[1], state[2]
-if holder and holder ~= owner and ARGV[3] == '0' and not string.find(holder, '[13579]$')
+if holder and holder ~= owner and ARGV[3] == '0' and not string.find(holder, '[13579]', -1)
     and redis.call('PTTL', KEYS[2]) <= 172800000 then
   return '0 ' .. (fence or '0') .. ' ' .. math.max(0, redis.call('PTTL', KEYS[1])) .. ' 0 0 ' .. ARGV[4]
 end

@@ -1,10 +1,10 @@
 -- lock_mint.lua: prelude of the lock's scripts; numbers grants.
 --
 -- KEYS[1]  lock     string: owner id of the holder, expires with the lease
--- KEYS[2]  fence    string: number of the last grant, expires 48 h after it or after its holder's last renewal
+-- KEYS[2]  fence    string: number of the last grant, expires 48 h after it or after its holder's last renewal; but see lock_keep.lua
 -- KEYS[3]  queue    ZSET: owner id of each waiting client, scored by arrival in server microseconds; expires
 --                   5 min after the last one asked
--- ARGV     none of its own; ARGV.floor is the least number, where member_vote.lua says it
+-- ARGV     none of its own; ARGV.floor is the least number, where member_vote.lua says it; else mint keeps the time there
 --
 -- returns  nothing; defines mint
 --
@@ -18,6 +18,7 @@ local function mint(at)
   if not grant then
     local time = redis.call('TIME')
     grant = time[1] .. string.sub('00000' .. time[2], -6)
+    ARGV.floor = grant
   end
   local last = redis.call('SET', fence, grant, 'PX', '172800000', 'GET')
   if last and (#last > #grant or (#last == #grant and last >= grant)) then

@@ -69,7 +69,7 @@ final class FeatureTour {
         store.subscribe("b", listener()).close();
         passOn(store, Mode.LOCK);
         replaceOwner(store, Mode.LOCK);
-        store.keepNumber("job", Kind.LOCK);
+        store.keepNumber("job", Kind.LOCK, LEASE);
         OwnerId c = owner("c", Mode.LOCK);
         OwnerId next = owner("c", Mode.LOCK);
         granted(store.acquire("other", c, LEASE, true));

@@ -9,6 +9,7 @@ import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.inspect.Inspection;
+import dev.holdfast.lock.quorum.QuorumLeaseStore;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.redis.testing.ClientLibrary;
 import dev.holdfast.redis.testing.EachServer;
@@ -82,6 +83,20 @@ class QuorumOfServersTest {
             assertThat(next.fencingToken()).isGreaterThan(lease.fencingToken());
             next.close();
             eventually(() -> house.taken("a") == 0);
+        }
+    }
+
+    @Test
+    void allMembersAreToldHowLongToKeepAToken() {
+        try (QuorumServers house = new QuorumServers(3, SHORT);
+                QuorumLeaseStore store = house.store(false);
+                Locks locks =
+                        Locks.builder(store).tokenMemory(Duration.ofMinutes(10)).build()) {
+            // A new member does not vote at once, and one that does not know a script yet runs it late.
+            eventually(() -> isHad(locks, house)
+                    && house.servers.stream()
+                            .map(server -> Long.parseLong(server.command("TTL", "holdfast:{a}:fence")))
+                            .allMatch(seconds -> seconds > 0 && seconds < 610));
         }
     }
 

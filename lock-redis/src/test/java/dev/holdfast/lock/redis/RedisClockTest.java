@@ -136,6 +136,37 @@ class RedisClockTest {
     }
 
     @Test
+    @DisplayName(
+            "a token memory of an hour: tokens grow over a smaller step of the clock, and after the hour nothing is left")
+    void aShortTokenMemoryLeavesNothingAndTokensGrow() {
+        try (Locks brief = Locks.builder(wire).tokenMemory(Duration.ofHours(1)).build()) {
+            long last = 0;
+            // At 59 the token from 0 is still there; at 125 that from 59 has gone.
+            for (int minutes : new int[] {0, -50, 59, 125}) {
+                server.setClock(Duration.ofMinutes(minutes));
+                assertThat(server.command("KEYS", "*").isBlank()).isEqualTo(minutes == 0 || minutes == 125);
+                try (LockLease lease = take(brief, LONG)) {
+                    assertThat(lease.fencingToken()).isGreaterThan(last);
+                    last = lease.fencingToken();
+                }
+                Awaitility.await().until(() -> tokenKeptFor().toHours() < 2);
+            }
+        }
+    }
+
+    @Test
+    void theTokenOfAHolderIsKeptWhateverItsPredecessorSays() {
+        LockLease lease = take(other, LONG);
+        await(RedisLeaseStore.over(transport).run(LockScripts.KEEP, KeyLayout.LOCK.heldKeys("job"), List.of("60000")));
+        assertThat(tokenKeptFor().toHours()).isBetween(47L, 48L);
+        lease.close();
+    }
+
+    private Duration tokenKeptFor() {
+        return Duration.ofMillis(Long.parseLong(server.command("PTTL", Keys.of("job", "fence"))));
+    }
+
+    @Test
     @DisplayName("a server clock set back by an hour: a live holder keeps its lock and can release it")
     void aServerClockSetBackDoesNotTakeTheLockFromALiveHolder() {
         LockLease lease = take(holder, LONG);

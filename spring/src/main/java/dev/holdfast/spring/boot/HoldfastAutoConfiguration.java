@@ -61,6 +61,7 @@ public final class HoldfastAutoConfiguration {
         Holdfast.Builder builder = Holdfast.builder(connection.transport());
         try {
             Settings.apply("holdfast.patience", () -> builder.patience(properties.patience()));
+            Settings.apply("holdfast.token-memory", () -> builder.tokenMemory(properties.tokenMemory()));
             String application = properties.application();
             if (application != null && !application.isBlank())
                 Settings.apply("holdfast.application", () -> builder.application(application));

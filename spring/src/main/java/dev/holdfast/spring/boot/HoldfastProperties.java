@@ -16,6 +16,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     spring.application.name.
  * @param namespace What all keys and channels begin with. None by default.
  * @param patience For how long calls retry while the server does not carry out their requests.
+ * @param tokenMemory For how long Redis keeps the last fencing token of a name after its release.
  * @param commandTimeout How long to wait for the answer to a command.
  * @param adviceOrder Place of the locks among the advice of a method, as a number of Spring's Ordered. By default 2147483547,
  *     which is outside of transactions and caches.
@@ -28,6 +29,7 @@ record HoldfastProperties(
         @Nullable String application,
         @Nullable String namespace,
         @DefaultValue("2s") Duration patience,
+        @DefaultValue("48h") Duration tokenMemory,
         @DefaultValue("2s") Duration commandTimeout,
         @Nullable Integer adviceOrder,
         @DefaultValue("true") boolean failFast) {}

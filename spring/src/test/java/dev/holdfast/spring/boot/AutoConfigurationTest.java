@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
@@ -357,7 +358,21 @@ class AutoConfigurationTest {
     }
 
     @Test
+    void tokensAreKeptForAsLongAsThePropertySays() {
+        withSpringData.withPropertyValues("holdfast.token-memory=1h").run(context -> {
+            context.getBean(Holdfast.class).lock("order:1").acquire().close();
+            Awaitility.await()
+                    .untilAsserted(() -> assertThat(Long.parseLong(server.command("TTL", "holdfast:{order:1}:fence")))
+                            .isBetween(1L, 3601L));
+        });
+    }
+
+    @Test
     void wrongSettingsStopTheStartAndNameTheProperty() {
+        withSpringData
+                .withPropertyValues("holdfast.token-memory=3600")
+                .run(context ->
+                        assertThat(description(context)).contains("The property holdfast.token-memory is invalid"));
         withSpringData
                 .withPropertyValues("holdfast.uri=" + server.uri(), "holdfast.client=redisConnectionFactory")
                 .run(context ->
