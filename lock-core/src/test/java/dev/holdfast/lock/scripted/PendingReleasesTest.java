@@ -19,12 +19,16 @@ class PendingReleasesTest extends Scripted {
 
     private static final int MANY = 1000;
 
+    /** A lease that the garbage collector has taken is not renewed. */
+    private final List<LockLease> reachable = new ArrayList<>();
+
     private int told;
 
     private LockLease hold(String name, LeaseOptions options) {
         CompletableFuture<LockLease> lease =
                 locks.lock(name, options).acquireAsync().toCompletableFuture();
         store.next("acquire").granted(5);
+        reachable.add(got(lease));
         return got(lease);
     }
 
