@@ -44,9 +44,10 @@ public interface DistributedReadWriteLock {
 
     /**
      * Downgrades a write lease to a read lease in one atomic step: no other writer gets in between, and readers at the
-     * head of the queue are admitted as well. Blocks for one round trip, also when the thread is interrupted.
+     * head of the queue are admitted as well. Blocks for one round trip, also when the thread is interrupted. After a
+     * reconnect it first waits until the store has confirmed the lease, for the client's patience at most.
      *
-     * @param write a lease of {@link #writeLock()} from this client. It counts as not held from the call on, and has
+     * @param write a lease of {@link #writeLock()} from this client. It counts as not held once the store is asked, and has
      *     ended when this returns
      * @return the read lease, with a larger fencing token
      * @throws LeaseLostException if the write lease was no longer held; nothing is held then

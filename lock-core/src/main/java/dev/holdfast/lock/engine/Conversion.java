@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * Upgrades or downgrades one hold of a read/write lock, in one operation of the store.
  *
  * <p>States: asking the store; pausing, while an upgrade waits for other readers to leave; completed. The store does not
- * notify anybody when a reader is the only one left, so an upgrade asks again and again.
+ * notify anybody when a reader is the only one left, so an upgrade asks again and again. It also pauses after a reconnect, until
+ * the store has confirmed the lease's new owner id.
  *
  * <p>Invariant: the old hold stays valid until the store has answered. Then it is either replaced by the new one, or goes
  * on as it was.
@@ -49,12 +50,13 @@ final class Conversion {
     private final CompletableFuture<Optional<LockLease>> result = new CompletableFuture<>();
 
     /** Number of pauses so far. */
-    private int busyAnswers;
+    private int pauses;
 
-    /** Whether the conversion waits for other readers to leave, with no question in flight. */
+    /** Whether the conversion pauses, with no question in flight. */
     private final AtomicBoolean pausing = new AtomicBoolean();
 
     private volatile boolean givenUp;
+    private @Nullable Long unconfirmedSince;
 
     private Conversion(LockClient client, Hold from, Mode to, Duration wait) {
         this.client = client;
@@ -128,12 +130,28 @@ final class Conversion {
 
     /** Other readers share the lock: pauses, or gives up when the time is over. */
     private void busy() {
+        unconfirmedSince = null;
         long left = request.end() - client.time.nanos();
-        if (left <= 0) {
-            result.complete(Optional.empty());
-            return;
-        }
-        long next = client.time.nanos() + Math.min(left, PAUSES.nanos(busyAnswers++));
+        if (left <= 0) result.complete(Optional.empty());
+        else pause(left);
+    }
+
+    /** Nobody knows under which id the store has the lease: pauses, or fails when the patience is over. */
+    private void unconfirmed() {
+        long now = client.time.nanos();
+        if (unconfirmedSince == null) unconfirmedSince = now;
+        long left = unconfirmedSince + client.patience.toNanos() - now;
+        if (left > 0) pause(left);
+        else
+            fail(Failures.notDoneWithin(
+                    client.patience,
+                    from.resource.subject().toString(),
+                    "the store has not confirmed the lease since a reconnect",
+                    null));
+    }
+
+    private void pause(long left) {
+        long next = client.time.nanos() + Math.min(left, PAUSES.nanos(pauses++));
         pausing.set(true);
         if (givenUp) giveUp();
         else
@@ -148,7 +166,8 @@ final class Conversion {
         else if (from.storeLease.isReserved())
             fail(new IllegalStateException(
                     "the lease of " + from.resource.subject() + " is being up- or downgraded already"));
-        else busy();
+        else if (from.isShared()) busy();
+        else unconfirmed();
     }
 
     private void send() {

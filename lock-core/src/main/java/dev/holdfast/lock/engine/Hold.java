@@ -246,7 +246,15 @@ final class Hold {
                         + " longer renewed and ends by itself; use try-with-resources");
     }
 
-    /** Reserves the store lease for a conversion. Returns false if the hold is over, or its lease is shared or reserved. */
+    /** Whether other readers of this client have the same store lease. */
+    boolean isShared() {
+        return resource.callUnderMutex(actions -> storeLease.holds().size() > 1);
+    }
+
+    /**
+     * Reserves the store lease for a conversion. Returns false if the hold is over, or its lease is shared, reserved, or is getting
+     * a new owner id.
+     */
     boolean reserve() {
         return resource.callUnderMutex(actions -> {
             resource.loseExpired(actions);

@@ -3,14 +3,19 @@ package dev.holdfast.lock.scripted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.DistributedReadWriteLock;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.scripted.ScriptedStore.Question;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Conversions whose answer arrives when nobody waits for it any more, or that are requested twice. */
 class ConversionTest extends Scripted {
@@ -60,6 +65,39 @@ class ConversionTest extends Scripted {
         asked.granted(9);
         assertThatThrownBy(upgrade::join).hasCauseInstanceOf(OutcomeUnknownException.class);
         assertThat(reader.isHeld()).isFalse();
+    }
+
+    private Question reconnect() {
+        store.replacesOwners = true;
+        store.resumed();
+        return store.next("renew");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void afterAReconnectAConversionWaitsForTheNewOwnerId(boolean writes) {
+        LockLease lease = held(writes);
+        Question confirmation = reconnect();
+        CompletionStage<LockLease> converted = writes
+                ? lock.downgradeAsync(lease)
+                : lock.tryUpgradeAsync(lease).thenApply(Optional::orElseThrow);
+        store.nothing();
+        confirmation.is(true);
+        after(Duration.ofMillis(100));
+        Question asked = store.next("convert");
+        assertThat(asked.owner()).isEqualTo(confirmation.owner());
+        asked.granted(9);
+        assertThat(got(converted).isHeld()).isTrue();
+    }
+
+    @Test
+    void withoutThatIdADowngradeFailsAndTheWriterStays() {
+        LockLease writer = held(true);
+        reconnect();
+        CompletableFuture<LockLease> downgrade = lock.downgradeAsync(writer).toCompletableFuture();
+        after(LEASE.dividedBy(2));
+        assertThatThrownBy(() -> downgrade.getNow(writer)).hasCauseInstanceOf(BackendUnavailableException.class);
+        assertThat(writer.isHeld()).isTrue();
     }
 
     @Test

@@ -78,6 +78,8 @@ final class ScriptedStore implements LeaseStore {
     /** Size of each batch of renewals. */
     final List<Integer> renewalBatches = new ArrayList<>();
 
+    boolean replacesOwners;
+
     /** Size of each batch of releases. */
     final List<Integer> releaseBatches = new ArrayList<>();
 
@@ -141,7 +143,14 @@ final class ScriptedStore implements LeaseStore {
     @Override
     public List<CompletionStage<Boolean>> renewAll(List<Renewal> renewals) {
         renewalBatches.add(renewals.size());
-        return LeaseStore.super.renewAll(renewals);
+        return renewals.stream()
+                .map(each -> renew(each.name(), each.next(), each.lease()))
+                .toList();
+    }
+
+    @Override
+    public boolean replacesOwners() {
+        return replacesOwners;
     }
 
     @Override

@@ -66,7 +66,7 @@ final class Campaigner implements Actor, LeaderListener {
         if (limited) options = options.withMaximumHold(Duration.ofMillis(lease / 2));
         return ElectionAccess.withSeed(LeaderElection.builder(process.locks.lock(name, options)), random.nextLong())
                 .time(process.clock)
-                .callbacks(Runnable::run)
+                .callbacks(simulation::callback)
                 .grace(Duration.ofMillis(1 + random.nextInt(lease)))
                 .listener(this)
                 .build();

@@ -32,7 +32,7 @@ final class SimulatedProcess {
                 .toList();
         locks = EngineAccess.withClientId(Locks.builder(store()), id, simulation.random::nextLong)
                 .time(clock)
-                .callbacks(Runnable::run)
+                .callbacks(simulation::callback)
                 .patience(Duration.ofMillis(simulation.faults.lease() / 2 + simulation.random.nextInt(2000)))
                 .build();
         for (int i = 0; i < simulation.faults.callers(); i++)

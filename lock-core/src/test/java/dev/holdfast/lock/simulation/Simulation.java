@@ -179,6 +179,15 @@ final class Simulation {
         if (violation != null) throw violation;
     }
 
+    /** Runs a callback of a client. One that throws leaves a caller without an answer, and the client would not tell. */
+    void callback(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException e) {
+            fail("a callback threw " + e);
+        }
+    }
+
     void check() {
         checker.check();
         elections.check();
