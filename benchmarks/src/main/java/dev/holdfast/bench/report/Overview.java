@@ -145,7 +145,11 @@ public final class Overview {
         }
         text.append(growth());
         text.append("\n## CPU, memory, start-up and a stopped process\n\n").append(table(COSTS, ""));
-        if (!behind.isEmpty()) text.append("\n## Where Holdfast is behind\n\n").append(behind);
+        if (!behind.isEmpty())
+            text.append("\n## Where Holdfast is behind\n\n")
+                    .append(behind)
+                    .append(
+                            "\nDifferences below 5 % are not listed. [What the guarantees cost](internals.md#what-the-guarantees-cost) explains some rows.\n");
         return text.toString();
     }
 
