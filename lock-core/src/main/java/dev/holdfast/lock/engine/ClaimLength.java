@@ -17,7 +17,8 @@ import java.time.Duration;
  * <p>The delays are those of the store's answers. The estimate doubles with each answer that takes longer, and with each grant
  * that is heard of too late; it shrinks by a 64th with each other answer. So about one answer in fifty takes longer than the
  * estimate, and a single slow one hardly counts. A process that stood still for more than a second is no reason to let the
- * others wait for as long next time.
+ * others wait for as long next time. The first estimate is a guess, and shrinks by an 8th with each of the first answers: a client
+ * that seldom locks would keep it for hours.
  *
  * <p>Thread-safe: of two answers at one moment, one may not be counted.
  */
@@ -51,7 +52,8 @@ final class ClaimLength {
         if (count < KNOWN_AFTER) answers = count + 1;
         if (nanos > STANDSTILL) return;
         long usual = delay;
-        long next = nanos > usual ? Math.min(nanos, usual * 2) : Math.max(LEAST_DELAY, usual - usual / 64);
+        long less = usual - usual / (count < KNOWN_AFTER ? 8 : 64);
+        long next = nanos > usual ? Math.min(nanos, usual * 2) : Math.max(LEAST_DELAY, less);
         if (next != usual) delay = next;
     }
 
