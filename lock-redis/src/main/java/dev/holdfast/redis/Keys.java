@@ -23,7 +23,9 @@ public final class Keys {
      * @param kind the last part of the key
      */
     public static String of(String name, String kind) {
-        return KEY_PREFIX + escape(name) + "}:" + kind;
+        // Without a call between its parts, the JVM builds the text in one piece.
+        String tag = escape(name);
+        return KEY_PREFIX + tag + "}:" + kind;
     }
 
     /**

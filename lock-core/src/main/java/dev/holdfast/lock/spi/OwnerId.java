@@ -34,8 +34,10 @@ public record OwnerId(String client, long number, Duration claim, Mode mode) {
      * is a lock's}
      */
     public String text() {
-        String id = client + ':' + number + ':' + claim.toMillis();
-        return mode.kind() == Kind.LOCK ? id : id + ':' + mode.text();
+        StringBuilder id = new StringBuilder(40).append(client);
+        id.append(':').append(number).append(':').append(claim.toMillis());
+        if (mode.kind() != Kind.LOCK) id.append(':').append(mode.text());
+        return id.toString();
     }
 
     /**
