@@ -156,11 +156,12 @@ final class Session implements AutoCloseable {
             Trial trial = contender.opening().open(contender.subject(), context);
             runners.add(new Runner(contender.name(), trial, new ArrayList<>()));
         }
+        for (Runner runner : runners) runner.trial().warmUp(plan.compiling());
         List<Runner> order = new ArrayList<>(runners);
         for (int round = 0; round < plan.warmups() + plan.rounds(); round++) {
             for (Runner runner : order) {
-                if (round < plan.warmups()) runner.trial().run(plan.warmup());
-                else runner.rounds().add(runner.trial().run(plan.time()));
+                Sample sample = runner.trial().run(plan.time());
+                if (round >= plan.warmups()) runner.rounds().add(sample);
             }
             Collections.rotate(order, 1);
         }

@@ -46,6 +46,7 @@ public final class Overview {
     private static final List<Row> RATES = List.of(
             new Row("uncontended-1", "Lock and unlock, 1 thread"),
             new Row("uncontended-16", "Lock and unlock, 16 threads with separate locks"),
+            new Row("first-seconds", "Lock and unlock, 16 threads, in the first 5 s of a JVM"),
             new Row("retained-1", "Lock and unlock, 1 thread, locks that the process retains"),
             new Row("one-lock-16", "One lock, 16 threads of one JVM"),
             new Row("jvms-1-0ms", "One lock, 3 JVMs with 1 thread each"),
@@ -100,7 +101,7 @@ public final class Overview {
 
     /** Whether the page shows the results of this contender. */
     public static boolean includes(String work, String contender) {
-        // Renewals take half a minute for each library, so a quick run measures those of Holdfast only.
+        // Renewals take a minute for each library, so a quick run measures those of Holdfast only.
         return includes(work) && LIBRARIES.stream().anyMatch(each -> isOf(each, contender)) && !work.equals("renewals");
     }
 

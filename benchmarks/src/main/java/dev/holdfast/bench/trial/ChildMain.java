@@ -6,8 +6,6 @@ import dev.holdfast.rig.ChildJvm;
 import dev.holdfast.rig.ParentJvm;
 import dev.holdfast.rig.ScratchFolder;
 import java.io.IOException;
-import java.lang.management.CompilationMXBean;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -16,8 +14,6 @@ import java.util.List;
  * {@link Ready}. Then it runs each {@link Task} that it is sent, and answers with the {@link Result}.
  */
 final class ChildMain {
-
-    private static final CompilationMXBean COMPILER = ManagementFactory.getCompilationMXBean();
 
     private ChildMain() {}
 
@@ -48,9 +44,9 @@ final class ChildMain {
         while (true) {
             Task task = parent.next(Task.class);
             long cpu = Meter.cpuNanos();
-            long compiling = COMPILER.getTotalCompilationTime();
+            long compiling = Meter.compilingMillis();
             List<Hold> holds = task.run(library, args[1]);
-            parent.send(new Result(Meter.cpuNanos() - cpu, COMPILER.getTotalCompilationTime() - compiling, holds));
+            parent.send(new Result(Meter.cpuNanos() - cpu, Meter.compilingMillis() - compiling, holds));
         }
     }
 }

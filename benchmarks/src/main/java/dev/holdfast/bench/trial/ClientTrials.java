@@ -62,8 +62,8 @@ public final class ClientTrials {
             try (Library library = subject.open(context.uri())) {
                 Queue<Object> leases = new ConcurrentLinkedQueue<>();
                 hold(library, Operation.many(LEASES, context.name(), lock -> lock), leases);
-                // After two renewals of each lease, the work of acquiring them is over, and the code is compiled.
-                Thread.sleep(2 * time.toMillis());
+                // Some of the code runs only once in a hundred renewals. The compiler takes a minute to get to it.
+                Thread.sleep(6 * time.toMillis());
                 Meter.Reading before = context.meter().read();
                 Thread.sleep(time.toMillis());
                 Meter.Reading after = context.meter().read();

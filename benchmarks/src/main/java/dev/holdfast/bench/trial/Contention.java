@@ -15,10 +15,16 @@ import java.util.concurrent.locks.LockSupport;
  *
  * @param jvm the number of this JVM
  * @param heldMillis how long each hold lasts
+ * @param separate whether each thread has a lock of its own instead
  */
-record Contention(String name, int jvm, int threads, long heldMillis, long millis) implements ChildMain.Task {
+record Contention(String name, int jvm, int threads, long heldMillis, long millis, boolean separate)
+        implements ChildMain.Task {
 
     private static final long OVERSLEPT_NANOS = 150_000;
+
+    Contention(String name, int jvm, int threads, long heldMillis, long millis) {
+        this(name, jvm, threads, heldMillis, millis, false);
+    }
 
     @Override
     public List<Hold> run(Library library, String uri) throws Exception {
@@ -26,7 +32,7 @@ record Contention(String name, int jvm, int threads, long heldMillis, long milli
         List<Callable<List<Hold>>> all = new ArrayList<>();
         for (int thread = 0; thread < threads; thread++) {
             int number = thread;
-            Gate gate = library.lock(name);
+            Gate gate = library.lock(separate ? name + "-" + thread : name);
             all.add(() -> hold(gate, number));
         }
         List<Hold> holds = new ArrayList<>();

@@ -8,22 +8,18 @@ import dev.holdfast.bench.subject.Subject;
 import dev.holdfast.bench.trial.ChildMain.Result;
 import dev.holdfast.rig.ChildJvm;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
 import org.HdrHistogram.Histogram;
 
-/** Several JVMs that compete for one lock, or talk to each other. */
+/** Works in other JVMs: several that compete for one lock or talk to each other, or a new one. */
 public final class JvmTrials {
 
     /** A JVM that acquires a lock only a hundred times a second would run interpreted code for minutes. */
     private static final long WARM_UP_MILLIS = 2_000;
-
-    /** Three JVMs that compile at the same time, on a few cores, need many seconds for what they run together. */
-    private static final int MOST_WARM_UPS = 8;
-
-    private static final double COMPILED = 0.1;
 
     private static final int WAITERS = 3;
     /** Long enough for a request to reach the queue of the server. */
@@ -38,32 +34,47 @@ public final class JvmTrials {
      * @param heldMillis how long each hold lasts
      */
     public static Trial.Opening contention(int number, int threads, long heldMillis) {
-        return contention(number, threads, heldMillis, MOST_WARM_UPS);
+        return (subject, context) -> new Competitors(context.startJvms(subject, number), threads, heldMillis, context);
     }
 
-    static Trial.Opening contention(int number, int threads, long heldMillis, int mostWarmUps) {
-        return (subject, context) -> {
-            List<ChildJvm> jvms = context.startJvms(subject, number);
-            // To get compiled, each first uses a lock of its own, and then all compete for one.
-            run(jvms, jvm -> new Contention(context.name(), jvm, 1, 0, WARM_UP_MILLIS));
+    private record Competitors(List<ChildJvm> jvms, int threads, long heldMillis, TrialContext context)
+            implements Trial {
+
+        /** Each first uses a lock of its own, and then all compete for one. */
+        @Override
+        public void warmUp(Duration longest) throws Exception {
+            ask(jvms, jvm -> new Contention(context.name(), jvm, 1, 0, WARM_UP_MILLIS));
             String shared = context.name();
-            for (int turn = 0; turn < mostWarmUps; turn++) {
-                long compiling = run(jvms, jvm -> new Contention(shared, jvm, 1, 0, WARM_UP_MILLIS)).stream()
-                        .mapToLong(Result::compilingMillis)
-                        .sum();
-                if (compiling < COMPILED * WARM_UP_MILLIS) break;
+            WarmUp.untilCompiled(
+                    longest,
+                    Duration.ofMillis(WARM_UP_MILLIS),
+                    time -> ask(jvms, jvm -> new Contention(shared, jvm, 1, 0, time.toMillis())).stream()
+                            .mapToLong(Result::compilingMillis)
+                            .sum());
+        }
+
+        @Override
+        public Sample run(Duration time) throws IOException {
+            String name = context.name();
+            Meter.Reading before = context.meter().read();
+            List<Result> results = ask(jvms, jvm -> new Contention(name, jvm, threads, heldMillis, time.toMillis()));
+            Meter.Reading after = context.meter().read();
+            List<Hold> holds = holds(results);
+            long cpuNanos = results.stream().mapToLong(Result::cpuNanos).sum();
+            return after.costs(before, holds.size(), Hold.sample(holds))
+                    .with(Metric.CLIENT_CPU, cpuNanos / 1e3 / Math.max(1, holds.size()));
+        }
+    }
+
+    /** A new JVM for each round, which has held one lock and then runs 16 threads with a lock each, without a warm-up. */
+    public static Trial firstSeconds(Subject subject, TrialContext context) {
+        return time -> {
+            try (ChildJvm jvm = ChildMain.start(subject, context.uri(), context.name())) {
+                jvm.await(ChildMain.Ready.class, TrialContext.PATIENCE);
+                jvm.send(new Contention(context.name(), 0, 16, 0, time.toMillis(), true));
+                int holds = holds(results(List.of(jvm))).size();
+                return new Sample().with(Metric.THROUGHPUT, holds * 1e3 / time.toMillis());
             }
-            return time -> {
-                String name = context.name();
-                Meter.Reading before = context.meter().read();
-                List<Result> results =
-                        run(jvms, jvm -> new Contention(name, jvm, threads, heldMillis, time.toMillis()));
-                Meter.Reading after = context.meter().read();
-                List<Hold> holds = holds(results);
-                long cpuNanos = results.stream().mapToLong(Result::cpuNanos).sum();
-                return after.costs(before, holds.size(), Hold.sample(holds))
-                        .with(Metric.CLIENT_CPU, cpuNanos / 1e3 / Math.max(1, holds.size()));
-            };
         };
     }
 
@@ -74,7 +85,7 @@ public final class JvmTrials {
     public static Trial pausedWaiter(Subject subject, TrialContext context) throws Exception {
         List<ChildJvm> jvms = context.startJvms(subject, WAITERS);
         String shared = context.name();
-        run(jvms, jvm -> new Contention(shared, jvm, 1, 0, WARM_UP_MILLIS / 2));
+        ask(jvms, jvm -> new Contention(shared, jvm, 1, 0, WARM_UP_MILLIS / 2));
         Library holder = context.connect(subject);
         return time -> {
             String name = context.name();
@@ -107,7 +118,7 @@ public final class JvmTrials {
     }
 
     /** Gives each JVM its task, and waits for the results. */
-    private static List<Result> run(List<ChildJvm> jvms, IntFunction<Record> tasks) throws IOException {
+    private static List<Result> ask(List<ChildJvm> jvms, IntFunction<Record> tasks) throws IOException {
         for (int jvm = 0; jvm < jvms.size(); jvm++) jvms.get(jvm).send(tasks.apply(jvm));
         return results(jvms);
     }
@@ -137,7 +148,7 @@ public final class JvmTrials {
         return time -> {
             String[] channels = {context.name(), context.name()};
             Histogram trips = new Histogram(3);
-            holds(run(jvms, jvm -> new PingPong(channels[jvm], channels[1 - jvm], jvm == 0, time.toMillis())))
+            holds(ask(jvms, jvm -> new PingPong(channels[jvm], channels[1 - jvm], jvm == 0, time.toMillis())))
                     .forEach(trip -> trips.recordValue(end.applyAsLong(trip) - trip.requested()));
             return new Sample().with(Metric.HANDOVER, trips.getValueAtPercentile(50) / 1e3);
         };

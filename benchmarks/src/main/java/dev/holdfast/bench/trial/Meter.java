@@ -104,6 +104,11 @@ public final class Meter implements AutoCloseable {
         return PROCESS.getProcessCpuTime();
     }
 
+    /** For how long this JVM has compiled so far. */
+    static long compilingMillis() {
+        return ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
+    }
+
     /** The median round trip of many commands that do nothing, in microseconds. */
     public static double pingMicros(String uri) {
         Histogram nanos = new Histogram(3);

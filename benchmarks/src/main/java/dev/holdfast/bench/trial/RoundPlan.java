@@ -6,20 +6,22 @@ import java.time.Duration;
  * The number and length of rounds.
  *
  * @param warmups rounds that do not count
- * @param warmup the least length of those
+ * @param compiling before those, for how long at most each contender runs {@linkplain WarmUp until its code is compiled}
  * @param rounds rounds that count
  * @param time the length of a round for each contender
  */
-public record RoundPlan(int warmups, Duration warmup, int rounds, Duration time) {
+public record RoundPlan(int warmups, Duration compiling, int rounds, Duration time) {
 
     private static final Duration HALF = Duration.ofMillis(500);
 
+    /** With the time of fifteen rounds to compile; with none if no round is for warm-up. */
     public RoundPlan(int warmups, int rounds, Duration time) {
-        this(warmups, time, rounds, time);
+        this(warmups, warmups == 0 ? Duration.ZERO : time.multipliedBy(15), rounds, time);
     }
 
-    RoundPlan withWarmup(Duration least) {
-        return new RoundPlan(warmups, least.compareTo(time) < 0 ? time : least, rounds, time);
+    /** With so many times as long to compile. */
+    RoundPlan compilingLonger(int times) {
+        return new RoundPlan(warmups, compiling.multipliedBy(times), rounds, time);
     }
 
     /** At most three rounds of half a second. For many points or added latency, which outweigh everything else. */
@@ -32,11 +34,12 @@ public record RoundPlan(int warmups, Duration warmup, int rounds, Duration time)
      * second, so that a machine which is faster now and slower then favours none.
      */
     RoundPlan finer() {
-        return new RoundPlan(warmups, warmup, 4 * rounds, time.dividedBy(4));
+        return new RoundPlan(warmups, compiling, 4 * rounds, time.dividedBy(4));
     }
 
     @Override
     public String toString() {
-        return rounds + " rounds of " + time.toMillis() + " ms for each library, after " + warmups + " for warm-up";
+        return rounds + " rounds of " + time.toMillis() + " ms for each library, after a warm-up of up to "
+                + compiling.toSeconds() + " s until its code is compiled";
     }
 }

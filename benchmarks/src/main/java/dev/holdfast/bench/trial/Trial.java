@@ -10,6 +10,15 @@ public interface Trial {
 
     Sample run(Duration time) throws Exception;
 
+    /** Runs until the JVM has compiled the code, and for about so long at most. */
+    default void warmUp(Duration longest) throws Exception {
+        WarmUp.untilCompiled(longest, Duration.ofSeconds(1), time -> {
+            long before = Meter.compilingMillis();
+            run(time);
+            return Meter.compilingMillis() - before;
+        });
+    }
+
     /** Prepares a contender for its first round. */
     @FunctionalInterface
     interface Opening {

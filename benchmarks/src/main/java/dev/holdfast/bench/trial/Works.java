@@ -38,21 +38,16 @@ public final class Works {
     private static final Subject[] COUNTERS = {LETTUCE, REDISSON, HOLDFAST, HOLDFAST_REDISSON, HOLDFAST_JEDIS};
 
     /** Many short rounds, so that each is compared with one of the same second. */
-    private static final RoundPlan MANY_SHORT = new RoundPlan(4, 25, Duration.ofMillis(100));
+    private static final RoundPlan MANY_SHORT = new RoundPlan(4, 25, Duration.ofMillis(100)).compilingLonger(10);
 
     /** The time is that of the standstill. */
-    private static final RoundPlan STANDSTILLS = new RoundPlan(0, 3, Duration.ofSeconds(4));
+    private static final RoundPlan STANDSTILLS = new RoundPlan(0, 5, Duration.ofSeconds(4));
 
     /** One round, long enough for each lease to be renewed once. */
     private static final RoundPlan ONE_RENEWAL = new RoundPlan(0, 1, Duration.ofSeconds(10));
 
     /** The work itself determines the length of a round. */
     private static final RoundPlan FEW = new RoundPlan(1, 3, Duration.ZERO);
-
-    /** Holdfast runs more code than the baseline, and a quorum even more: the JVM takes longer to compile it. */
-    private static final Duration COMPILED = Duration.ofSeconds(4);
-
-    private static final Duration QUORUM_COMPILED = Duration.ofSeconds(5);
 
     /** The works whose results depend on the latency to the server; of similar ones only some. */
     private static final String DELAYED =
@@ -67,6 +62,10 @@ public final class Works {
                 uncontended(1),
                 uncontended(16),
                 uncontended(64),
+                Work.of("first-seconds", "Lock and unlock, 16 threads with separate locks, the first 5 s of a JVM")
+                        .by(JvmTrials::firstSeconds, LETTUCE, REDISSON, SHEDLOCK, HOLDFAST)
+                        .expect(beside(LETTUCE).atLeast(0.8), beside(SHEDLOCK))
+                        .plan(usual -> new RoundPlan(0, usual.rounds(), Duration.ofSeconds(5))),
                 retained(1)
                         .expect(ratio(HOLDFAST_RETAINING, LETTUCE, THROUGHPUT).atLeast(200)),
                 retained(16).expect(ratio(HOLDFAST_RETAINING, LETTUCE, THROUGHPUT)),
@@ -97,7 +96,7 @@ public final class Works {
                 Work.of("try-other", "try-lock that fails, held by another client")
                         .by(LockTrials::tryOther, LOCKS)
                         .expect(value(READS).atMost(1.05), beside(REDISSON))
-                        .plan(usual -> usual.withWarmup(COMPILED).finer()),
+                        .plan(RoundPlan::finer),
                 jvms(
                                 1,
                                 0,
@@ -106,7 +105,10 @@ public final class Works {
                         .expect(
                                 ratio(HOLDFAST.title(), TRIP, HANDOVER).atMost(1.3),
                                 ratio(HOLDFAST.title(), TRIP_TO_THREAD, HANDOVER),
-                                ratio(HOLDFAST, REDISSON, HANDOVER).atMost(0.45)),
+                                ratio(HOLDFAST, REDISSON, HANDOVER).atMost(0.45),
+                                beside(LETTUCE))
+                        // Each JVM holds the lock only some hundred times a second, and all three compile at once.
+                        .plan(usual -> usual.compilingLonger(4)),
                 jvms(4, 0),
                 jvms(1, 1),
                 jvms(4, 1).expect(value(THROUGHPUT).atLeast(920), value(P99).atMost(25_000)),
@@ -135,7 +137,8 @@ public final class Works {
                                 beside(LETTUCE).atLeast(1),
                                 beside(REDISSON).atLeast(1),
                                 ratio(HOLDFAST_JEDIS, LETTUCE, THROUGHPUT),
-                                ratio(HOLDFAST_JEDIS, REDISSON, THROUGHPUT)),
+                                ratio(HOLDFAST_JEDIS, REDISSON, THROUGHPUT))
+                        .plan(RoundPlan::finer),
                 increments("increment-16", "blocking, one counter", 16, Operation.use(COUNTER)),
                 increments("increment-64", "blocking, one counter", 64, Operation.use(COUNTER))
                         .expect(beside(LETTUCE).atLeast(1.5)),
@@ -155,8 +158,10 @@ public final class Works {
                         .expect(value(THROUGHPUT).atLeast(5e6)),
                 Work.of("start-cold", "From main to the first lock, a new JVM each")
                         .by(ClientTrials::startJvm, LOCKS)
-                        .expect(ratio(HOLDFAST, LETTUCE, READY).atMost(1.2))
-                        .plan(usual -> FEW),
+                        .expect(
+                                ratio(HOLDFAST, LETTUCE, READY).atMost(1.2),
+                                ratio(HOLDFAST, REDISSON, READY).atMost(1))
+                        .plan(usual -> new RoundPlan(1, 2 * usual.rounds() - 1, Duration.ZERO)),
                 Work.of("start-warm", "From connect to the first lock, in a JVM that did it before")
                         .by(ClientTrials::start, LOCKS)
                         .expect(ratio(HOLDFAST, LETTUCE, READY).atMost(1.2))
@@ -177,8 +182,7 @@ public final class Works {
                         .by(LockTrials::acquire, HOLDFAST, HOLDFAST_QUORUM)
                         .expect(
                                 ratio(HOLDFAST_QUORUM, HOLDFAST, P50).atMost(2.5),
-                                ratio(HOLDFAST_QUORUM, HOLDFAST, P99))
-                        .plan(usual -> usual.withWarmup(QUORUM_COMPILED)),
+                                ratio(HOLDFAST_QUORUM, HOLDFAST, P99)),
                 Work.of("registry-own", "Spring's LockRegistry, each thread its own locks, 1 thread")
                         .by(ownLocks(1), SPRING, HOLDFAST_REGISTRY)
                         .expect(ratio(HOLDFAST_REGISTRY, SPRING, THROUGHPUT).atLeast(1)),
@@ -204,14 +208,13 @@ public final class Works {
                         "Lock and unlock, each thread with separate locks, " + threads(threads))
                 .by(ownLocks(threads), LOCKS)
                 .expect(beside(LETTUCE).atLeast(0.9), beside(REDISSON), beside(SPRING))
-                .plan(usual -> usual.withWarmup(COMPILED).finer());
+                .plan(RoundPlan::finer);
     }
 
     private static Work retained(int threads) {
         String title = "Lock and unlock again and again, each thread with separate locks that are retained, ";
         return Work.of("retained-" + threads, title + threads(threads))
-                .by(ownLocks(threads), LETTUCE, HOLDFAST_RETAINING)
-                .plan(usual -> usual.withWarmup(COMPILED));
+                .by(ownLocks(threads), LETTUCE, HOLDFAST_RETAINING);
     }
 
     private static Work contended(int threads) {

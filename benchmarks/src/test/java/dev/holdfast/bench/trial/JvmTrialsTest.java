@@ -24,12 +24,23 @@ final class JvmTrialsTest {
     }
 
     @Test
+    void theThreadsOfANewJvmHoldLocksOfTheirOwn() throws Exception {
+        try (LocalRedis server = LocalRedis.start();
+                Meter meter = new Meter(server.uri());
+                TrialContext context = new TrialContext(server.uri(), meter)) {
+            Sample sample = JvmTrials.firstSeconds(Subject.HOLDFAST, context).run(Duration.ofMillis(300));
+            assertThat(sample.get(Metric.THROUGHPUT)).isPositive();
+            assertThat(server.command("KEYS", "*-15}:fence")).contains(context.prefix());
+        }
+    }
+
+    @Test
     @DisplayName("two JVMs hand a lock to and fro")
     void jvmsMeet() throws Exception {
         try (LocalRedis server = LocalRedis.start();
                 Meter meter = new Meter(server.uri());
                 TrialContext context = new TrialContext(server.uri(), meter)) {
-            Sample sample = JvmTrials.contention(2, 2, 0, 0)
+            Sample sample = JvmTrials.contention(2, 2, 0)
                     .open(Subject.HOLDFAST, context)
                     .run(Duration.ofMillis(500));
             assertThat(sample.get(Metric.THROUGHPUT)).isPositive();
