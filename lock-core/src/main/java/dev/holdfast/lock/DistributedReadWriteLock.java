@@ -69,7 +69,8 @@ public interface DistributedReadWriteLock {
 
     /**
      * Upgrades a read lease to a write lease if there is no other reader, ahead of those who wait in the queue. Does
-     * not wait for other readers; {@link #tryUpgrade(LockLease, Duration)} does. Blocks for one round trip.
+     * not wait for other readers; {@link #tryUpgrade(LockLease, Duration)} does. Blocks for one round trip. After a
+     * reconnect it first waits until the store has confirmed the lease, for the client's patience at most.
      *
      * @param read a lease of {@link #readLock()} from this client
      * @return the write lease, with a larger fencing token, and the read lease has ended; empty if there are other

@@ -24,7 +24,7 @@ final class SharedFlushes implements NettyCustomizer {
     static final int MAX_COMMANDS = 4;
 
     /** A command of so many bytes is about as much work as those. */
-    private static final int LARGE = 512;
+    static final int LARGE = 512;
 
     @Override
     public void afterChannelInitialized(Channel channel) {

@@ -3,6 +3,7 @@ package dev.holdfast.redis.lettuce;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lettuce.core.resource.ClientResources;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,6 +29,15 @@ class SharedFlushesTest {
         assertThat(channel.outboundMessages()).isEmpty();
         send(1);
         assertThat(channel.outboundMessages()).hasSize(SharedFlushes.MAX_COMMANDS);
+    }
+
+    @Test
+    void aLargeCommandIsFlushedAtOnceWithThoseBeforeIt() {
+        channel.pipeline().fireChannelRead("an answer");
+        channel.pipeline().writeAndFlush(Unpooled.wrappedBuffer(new byte[SharedFlushes.LARGE - 1]));
+        assertThat(channel.outboundMessages()).isEmpty();
+        channel.pipeline().writeAndFlush(Unpooled.wrappedBuffer(new byte[SharedFlushes.LARGE]));
+        assertThat(channel.outboundMessages()).hasSize(2);
     }
 
     @Test
