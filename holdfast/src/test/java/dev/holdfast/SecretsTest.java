@@ -16,12 +16,14 @@ import dev.holdfast.lock.inspect.Inspection;
 import dev.holdfast.lock.micrometer.LockMeters;
 import dev.holdfast.lock.micrometer.LockObservations;
 import dev.holdfast.lock.spi.Kind;
+import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.redis.Credentials;
 import dev.holdfast.redis.micrometer.MeteredTransport;
 import dev.holdfast.redis.testing.FaultProxy;
 import dev.holdfast.redis.testing.FaultProxy.Cut;
 import dev.holdfast.redis.testing.RedisServer;
 import dev.holdfast.redis.testing.SecurityPage;
+import dev.holdfast.rig.Ports;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationHandler;
@@ -36,9 +38,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.logging.Handler;
 import java.util.logging.Level;
-import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -68,26 +68,11 @@ class SecretsTest {
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
     private final ObservationRegistry observations = ObservationRegistry.create();
     private final Logger logger = Logger.getLogger("dev.holdfast");
-    private final Handler handler = new Handler() {
-        @Override
-        public void publish(LogRecord entry) {
-            Object[] parameters = entry.getParameters() == null ? new Object[0] : entry.getParameters();
-            said.add("log " + entry.getLevel() + " " + entry.getMessage() + " " + List.of(parameters)
-                    + trace(entry.getThrown()));
-        }
-
-        @Override
-        public void flush() {}
-
-        @Override
-        public void close() {}
-    };
+    private final Logs logs = Logs.of("dev.holdfast");
 
     @BeforeEach
     void listen() {
-        handler.setLevel(Level.ALL);
         logger.setLevel(Level.ALL);
-        logger.addHandler(handler);
         observations.observationConfig().observationHandler(new ObservationHandler<>() {
             @Override
             public void onStop(Observation.Context context) {
@@ -104,7 +89,7 @@ class SecretsTest {
 
     @AfterEach
     void close() {
-        logger.removeHandler(handler);
+        logs.close();
         logger.setLevel(null);
         proxy.close();
         server.command("ACL", "DELUSER", "clerk");
@@ -123,6 +108,7 @@ class SecretsTest {
             refuseRights(holdfast);
             lookAround();
         }
+        said.addAll(logs.inFull());
         said.add("metrics "
                 + meters.getMeters().stream()
                         .map(meter -> meter.getId().toString())
@@ -151,7 +137,7 @@ class SecretsTest {
     private void refusedAtTheDoor() {
         tell(() -> Holdfast.connect(server.uri("clerk", PASSWORD + "x")).close());
         tell(() -> Holdfast.connect(server.uri("nobody", PASSWORD)).close());
-        tell(() -> Holdfast.connect("redis://clerk:" + PASSWORD + "@no-such-host.invalid"));
+        tell(() -> Holdfast.connect("redis://clerk:" + PASSWORD + "@" + Ports.NO_HOST));
         tell(() -> Holdfast.connect("redis//clerk:" + PASSWORD + "@localhost"));
         tell(() -> Holdfast.builder(server.uri())
                 .credentials(() -> new Credentials("clerk", PASSWORD + "x"))

@@ -14,6 +14,7 @@ import dev.holdfast.lock.spi.GrantListener;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.spi.Reply;
 import dev.holdfast.lock.spi.Subscription;
+import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.redis.testing.ClientLibrary;
 import dev.holdfast.redis.testing.FaultProxy;
 import dev.holdfast.redis.testing.RedisServer;
@@ -22,15 +23,9 @@ import java.io.StringWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.logging.Handler;
-import java.util.logging.Level;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -187,10 +182,11 @@ class RedisConnectTest {
         OwnerId secret = new OwnerId("secretclient", 77, Duration.ofSeconds(3));
         FaultProxy proxy = new FaultProxy(server);
         user("least", MINIMAL);
-        Queue<String> logged = new ConcurrentLinkedQueue<>();
-        Handler handler = listenTo("dev.holdfast", logged);
-        try (RedisTransport transport = ClientLibrary.chosen()
-                .connect(proxy.uri().replace("redis://", "redis://least:" + CANARY + "@"), Duration.ofMillis(300))) {
+        try (Logs logs = Logs.of("dev.holdfast");
+                RedisTransport transport = ClientLibrary.chosen()
+                        .connect(
+                                proxy.uri().replace("redis://", "redis://least:" + CANARY + "@"),
+                                Duration.ofMillis(300))) {
             RedisLeaseStore store = RedisLeaseStore.over(transport);
             StringBuilder said = new StringBuilder(transport + " " + transport.server() + " " + store + " " + secret);
             granted(store.acquire("job", secret, LEASE, true));
@@ -204,9 +200,8 @@ class RedisConnectTest {
             said.append(trace(failure(store.leave("job", secret))));
             said.append(
                     trace(catchThrowable(() -> store.subscribe(secret.client(), listener(new CompletableFuture<>())))));
-            assertThat(said + String.join("\n", logged)).doesNotContain(CANARY, secret.client());
+            assertThat(said + String.join("\n", logs.inFull())).doesNotContain(CANARY, secret.client());
         } finally {
-            Logger.getLogger("dev.holdfast").removeHandler(handler);
             proxy.close();
         }
     }
@@ -234,37 +229,15 @@ class RedisConnectTest {
                 .contains("is not known", "noeviction");
     }
 
-    private static Queue<String> warningsOnConnecting(RedisServer server) {
+    private static List<String> warningsOnConnecting(RedisServer server) {
         return warningsOnConnecting(server.uri());
     }
 
-    private static Queue<String> warningsOnConnecting(String uri) {
-        Queue<String> logged = new ConcurrentLinkedQueue<>();
-        Handler handler = listenTo("dev.holdfast.redis", logged);
-        try (RedisTransport transport = ClientLibrary.chosen().connect(uri)) {
-            return logged;
-        } finally {
-            Logger.getLogger("dev.holdfast.redis").removeHandler(handler);
+    private static List<String> warningsOnConnecting(String uri) {
+        try (Logs logs = Logs.of("dev.holdfast.redis")) {
+            ClientLibrary.chosen().connect(uri).close();
+            return logs.messages();
         }
-    }
-
-    private static Handler listenTo(String name, Queue<String> logged) {
-        Handler handler = new Handler() {
-            @Override
-            public void publish(LogRecord entry) {
-                logged.add(entry.getMessage() + " "
-                        + List.of(entry.getParameters() == null ? new Object[0] : entry.getParameters()));
-            }
-
-            @Override
-            public void flush() {}
-
-            @Override
-            public void close() {}
-        };
-        handler.setLevel(Level.ALL);
-        Logger.getLogger(name).addHandler(handler);
-        return handler;
     }
 
     private void user(String name, List<String> rights) {

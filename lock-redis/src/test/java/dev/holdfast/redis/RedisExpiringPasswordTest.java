@@ -7,6 +7,7 @@ import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.redis.RedisLeaseStore;
+import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.redis.jedis.JedisTransport;
 import dev.holdfast.redis.lettuce.LettuceTransport;
 import dev.holdfast.redis.redisson.RedissonTransport;
@@ -17,17 +18,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import java.util.logging.Handler;
-import java.util.logging.Level;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
-import java.util.logging.SimpleFormatter;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -99,29 +94,14 @@ class RedisExpiringPasswordTest {
     void refusedCredentialsAreTold() {
         assumeTrue(ClientLibrary.chosen() != ClientLibrary.REDISSON, "Redisson closes the connection");
         AtomicReference<Supplier<Credentials>> source = new AtomicReference<>(server::current);
-        List<String> log = new CopyOnWriteArrayList<>();
-        Handler handler = new Handler() {
-            @Override
-            public void publish(LogRecord entry) {
-                if (entry.getLevel().intValue() >= Level.WARNING.intValue())
-                    log.add(new SimpleFormatter().format(entry));
-            }
-
-            @Override
-            public void flush() {}
-
-            @Override
-            public void close() {}
-        };
-        Logger root = Logger.getLogger("");
-        root.addHandler(handler);
-        try (RedisTransport transport = connect(() -> source.get().get())) {
+        try (Logs logs = Logs.of("");
+                RedisTransport transport = connect(() -> source.get().get())) {
             int connections = server.connections();
             Credentials valid = server.current();
             source.set(() -> new Credentials(valid.user(), "canary-7f3a"));
             Awaitility.await()
                     .atMost(20, TimeUnit.SECONDS)
-                    .until(() -> log.stream().anyMatch(each -> each.contains("WRONGPASS")));
+                    .until(() -> logs.inFull().stream().anyMatch(each -> each.contains("WRONGPASS")));
             source.set(server::current);
             assertThat(transport
                             .eval(Script.of("ping", "return ARGV[1]"), List.of(), List.of("1"))
@@ -130,9 +110,7 @@ class RedisExpiringPasswordTest {
                             .join())
                     .containsExactly("1");
             assertThat(server.connections()).isEqualTo(connections);
-            assertThat(log).noneMatch(each -> each.contains("canary-7f3a"));
-        } finally {
-            root.removeHandler(handler);
+            assertThat(logs.inFull()).noneMatch(each -> each.contains("canary-7f3a"));
         }
     }
 

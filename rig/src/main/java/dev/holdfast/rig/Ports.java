@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 
-/** The ports of 127.0.0.1. */
+/** Addresses at which nobody listens. */
 public final class Ports {
+
+    /** A host name that cannot be resolved. It is too long for DNS, so no query leaves the machine. */
+    public static final String NO_HOST = "x".repeat(64);
 
     private Ports() {}
 
-    /** A port that nobody has at the moment. */
+    /** A port of 127.0.0.1 that nobody has at the moment. */
     public static int free() {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();

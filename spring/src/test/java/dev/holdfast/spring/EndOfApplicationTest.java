@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.holdfast.Holdfast;
+import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.testing.HoldfastExtension;
 import dev.holdfast.testing.TestServer;
 import java.util.concurrent.CompletableFuture;
@@ -55,7 +56,7 @@ class EndOfApplicationTest {
     @Test
     void aMethodOnAThreadOfItsOwnKeepsItsLockUntilItEnds(Holdfast holdfast, TestServer server) throws Exception {
         Holdfast next = server.anotherProcess();
-        try (Logs logs = new Logs()) {
+        try (Logs logs = Logs.of("dev.holdfast.spring")) {
             AnnotationConfigApplicationContext context = Beans.with(() -> holdfast, Job.class);
             Job job = context.getBean(Job.class);
             Work work = new Work();

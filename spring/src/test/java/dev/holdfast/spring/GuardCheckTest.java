@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.holdfast.Holdfast;
+import dev.holdfast.lock.testing.Logs;
 import jakarta.annotation.PostConstruct;
 import java.io.OutputStream;
 import java.util.concurrent.Callable;
@@ -129,7 +130,7 @@ class GuardCheckTest {
 
     /** Starts an application with these beans, and returns what it logs. */
     private static String logged(Class<?>... beans) {
-        try (Logs logs = new Logs();
+        try (Logs logs = Logs.of("dev.holdfast.spring");
                 AnnotationConfigApplicationContext context = Beans.with(beans)) {
             assertThat(context.isActive()).isTrue();
             return String.join("\n", logs.messages());
@@ -208,7 +209,7 @@ class GuardCheckTest {
 
     @Test
     void anObjectThatSpringDidNotCreateIsLogged() {
-        try (Logs logs = new Logs();
+        try (Logs logs = Logs.of("dev.holdfast.spring");
                 AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
             context.getBeanFactory().registerSingleton("finished", new Orders());
             context.registerBean("holdfast", Holdfast.class, Holdfast::inMemory);
@@ -220,7 +221,7 @@ class GuardCheckTest {
 
     @Test
     void anObjectThatSpringOnlyInjectsIntoIsLogged() {
-        try (Logs logs = new Logs();
+        try (Logs logs = Logs.of("dev.holdfast.spring");
                 AnnotationConfigApplicationContext context = Beans.with(Undeclared.class)) {
             context.getAutowireCapableBeanFactory().createBean(Orders.class).pay();
             assertThat(logs.messages()).isEmpty();
@@ -242,7 +243,7 @@ class GuardCheckTest {
 
     @Test
     void aResultWhoseTypeIsNotDeclaredIsLoggedAtTheFirstCall() {
-        try (Logs logs = new Logs();
+        try (Logs logs = Logs.of("dev.holdfast.spring");
                 AnnotationConfigApplicationContext context = Beans.with(Undeclared.class)) {
             context.getBean(Undeclared.class).pay();
             context.getBean(Undeclared.class).pay();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.holdfast.Holdfast;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.spi.Kind;
+import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.lock.testing.VirtualTime;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -50,7 +51,7 @@ class LongWaitsTest {
 
     @Test
     void aCallThatWaitsForTheOneThatStartedItIsLogged() {
-        try (Logs logs = new Logs()) {
+        try (Logs logs = Logs.of("dev.holdfast.spring")) {
             CompletableFuture<Void> payment = CompletableFuture.runAsync(() -> orders.pay(orders));
             awaitWaiter();
             time.advance(Duration.ofSeconds(9));
@@ -75,7 +76,7 @@ class LongWaitsTest {
     @Test
     void aHolderElsewhereIsNamed() throws InterruptedException {
         String thread = Thread.currentThread().getName();
-        try (Logs logs = new Logs()) {
+        try (Logs logs = Logs.of("dev.holdfast.spring")) {
             CompletableFuture<Void> payment;
             try (LockLease held = holdfast.lock("order").acquire()) {
                 assertThat(held.isHeld()).isTrue();

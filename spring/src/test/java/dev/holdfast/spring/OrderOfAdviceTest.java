@@ -3,6 +3,7 @@ package dev.holdfast.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.Holdfast;
+import dev.holdfast.lock.testing.Logs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -103,7 +104,7 @@ class OrderOfAdviceTest {
 
     @Test
     void aTransactionThatIsOpenAlreadyIsReportedOnce() {
-        try (Logs logs = new Logs()) {
+        try (Logs logs = Logs.of("dev.holdfast.spring")) {
             orders.pay();
             assertThat(logs.messages()).isEmpty();
             orders.payWithin(orders);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.holdfast.Holdfast;
+import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.testing.TestServer;
 import java.util.List;
 import java.util.Map;
@@ -111,7 +112,7 @@ class RunOnceTest {
         Level before = logger.getLevel();
         logger.setLevel(Level.FINE);
         try (TestServer server = TestServer.start();
-                Logs logs = new Logs();
+                Logs logs = Logs.of("dev.holdfast.spring");
                 AnnotationConfigApplicationContext shop = Beans.with(server::holdfast, Import.class);
                 AnnotationConfigApplicationContext mail = new AnnotationConfigApplicationContext()) {
             mail.getEnvironment()

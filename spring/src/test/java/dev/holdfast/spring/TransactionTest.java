@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.holdfast.Holdfast;
 import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.spi.Kind;
+import dev.holdfast.lock.testing.Logs;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -142,7 +143,7 @@ class TransactionTest {
 
     @Test
     void aLockThatIsReleasedBeforeTheCommitIsLoggedOnceForEachPlace() {
-        try (Logs logs = new Logs()) {
+        try (Logs logs = Logs.of("dev.holdfast.spring")) {
             shop.within();
             shop.within();
             assertThat(logs.messages())
@@ -160,7 +161,7 @@ class TransactionTest {
 
     @Test
     void whereTheLockOutlivesTheCommitNothingIsLogged() {
-        try (Logs logs = new Logs()) {
+        try (Logs logs = Logs.of("dev.holdfast.spring")) {
             shop.withItsOwn();
             shop.withNone();
             shop.afterwards();

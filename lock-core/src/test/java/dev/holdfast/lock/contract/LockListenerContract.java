@@ -14,17 +14,13 @@ import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.testing.FaultyStore.Fault;
 import dev.holdfast.lock.testing.FaultyStore.Verb;
+import dev.holdfast.lock.testing.Logs;
 import java.time.Duration;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.logging.Handler;
-import java.util.logging.Level;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -333,34 +329,19 @@ public abstract class LockListenerContract extends Contract {
     @DisplayName("a lease that is no longer reachable in the heap is reported, logged once, and not renewed any more")
     void anAbandonedLeaseIsReportedAndEnds() {
         Peer peer = listened();
-        Queue<String> logged = new ConcurrentLinkedQueue<>();
-        Logger logger = Logger.getLogger("dev.holdfast.lock");
-        Handler handler = new Handler() {
-            @Override
-            public void publish(LogRecord entry) {
-                if (entry.getLevel() == Level.WARNING && entry.getMessage().contains("'" + name + "'"))
-                    logged.add(entry.getMessage());
-            }
-
-            @Override
-            public void flush() {}
-
-            @Override
-            public void close() {}
-        };
-        logger.addHandler(handler);
-        try {
+        try (Logs logs = Logs.of("dev.holdfast.lock")) {
+            Supplier<List<String>> logged = () -> logs.warnings().stream()
+                    .filter(text -> text.contains("'" + name + "'"))
+                    .toList();
             peer.take(name, renewed());
             // The client looks when the next renewal is due.
             AtomicInteger looks = new AtomicInteger();
             fixture.eventually("it is reported", () -> {
                 if (looks.getAndIncrement() % 200 == 0) System.gc();
-                return heard.events.contains("abandoned") && !logged.isEmpty();
+                return heard.events.contains("abandoned") && !logged.get().isEmpty();
             });
             System.gc();
-            assertThat(logged).singleElement().asString().contains("never released");
-        } finally {
-            logger.removeHandler(handler);
+            assertThat(logged.get()).singleElement().asString().contains("never released");
         }
         assertThat(await(peer().lock(name, renewed()).acquireAsync()).isHeld()).isTrue();
         fixture.eventually("the loss is heard", () -> heard.events.contains("lost EXPIRED"));

@@ -2,46 +2,21 @@ package dev.holdfast.lock.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Queue;
+import dev.holdfast.lock.testing.Logs;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
-import java.util.logging.Handler;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
-import java.util.logging.SimpleFormatter;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
 class SharedThreadsTest {
 
-    private static final Logger LOGGER = Logger.getLogger("dev.holdfast.lock");
-
-    private final Queue<String> logged = new ConcurrentLinkedQueue<>();
-    private final Handler handler = new Handler() {
-        @Override
-        public void publish(LogRecord entry) {
-            logged.add(new SimpleFormatter().formatMessage(entry));
-        }
-
-        @Override
-        public void flush() {}
-
-        @Override
-        public void close() {}
-    };
-
-    @BeforeEach
-    void listen() {
-        LOGGER.addHandler(handler);
-    }
+    private final Logs logs = Logs.of("dev.holdfast.lock");
 
     @AfterEach
     void stop() {
-        LOGGER.removeHandler(handler);
+        logs.close();
     }
 
     /** As Netty and Vert.x have them. */
@@ -55,7 +30,7 @@ class SharedThreadsTest {
     @Test
     void aWaitOnAnEventLoopIsToldOnce() throws InterruptedException {
         for (int i = 0; i < 3; i++) waitOn("nioEventLoopGroup-3-" + i);
-        assertThat(logged)
+        assertThat(logs.messages())
                 .singleElement()
                 .asString()
                 .contains("nioEventLoopGroup-3-0", "waitHere", "waitHereAsync")
@@ -65,7 +40,7 @@ class SharedThreadsTest {
     @Test
     void aWaitOnAnyOtherThreadIsNot() throws InterruptedException {
         waitOn("worker");
-        assertThat(logged).isEmpty();
+        assertThat(logs.messages()).isEmpty();
     }
 
     private static void waitOn(String name) throws InterruptedException {

@@ -2,17 +2,12 @@ package dev.holdfast.redis.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.lock.testing.VirtualTime;
 import dev.holdfast.redis.Credentials;
 import java.time.Duration;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.logging.Filter;
-import java.util.logging.Logger;
-import java.util.logging.SimpleFormatter;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -20,19 +15,11 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 class CredentialsSourceTest {
 
-    private static final Logger LOGGER = Logger.getLogger("dev.holdfast.redis");
-
-    private final Queue<String> logged = new ConcurrentLinkedQueue<>();
-    private final Filter before = LOGGER.getFilter();
-
-    @BeforeEach
-    void listen() {
-        LOGGER.setFilter(entry -> logged.add(new SimpleFormatter().formatMessage(entry)));
-    }
+    private final Logs logs = Logs.of("dev.holdfast.redis");
 
     @AfterEach
     void stop() {
-        LOGGER.setFilter(before);
+        logs.close();
     }
 
     @Test
@@ -49,9 +36,9 @@ class CredentialsSourceTest {
         });
 
         time.advance(Duration.ofSeconds(61));
-        assertThat(logged).isEmpty();
+        assertThat(logs.messages()).isEmpty();
         time.advance(Duration.ofSeconds(60));
-        assertThat(logged).singleElement().asString().contains("has not answered yet");
+        assertThat(logs.messages()).singleElement().asString().contains("has not answered yet");
 
         Credentials second = new Credentials("app", "second");
         answer.complete(second);

@@ -15,6 +15,7 @@ import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.connection.ConnectAttempt;
 import dev.holdfast.redis.testing.FaultProxy;
 import dev.holdfast.redis.testing.RedisServer;
+import dev.holdfast.rig.Ports;
 import io.lettuce.core.RedisClient;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -116,9 +117,9 @@ class ConnectTest {
     }
 
     @Test
-    void anUnknownHostIsReportedByName() {
-        assertThat(refusal(() -> LettuceTransport.connect("redis://no-such-host.invalid")))
-                .hasMessageContaining("no-such-host.invalid");
+    void aHostThatCannotBeResolvedIsReportedByName() {
+        assertThat(refusal(() -> LettuceTransport.connect("redis://" + Ports.NO_HOST)))
+                .hasMessageContaining(Ports.NO_HOST);
     }
 
     @ParameterizedTest

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.spi.Copies;
+import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.Script;
 import dev.holdfast.redis.Waited;
@@ -19,11 +20,7 @@ import io.netty.util.HashedWheelTimer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.logging.Handler;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -123,26 +120,10 @@ class ForeignOptionsTest {
     @Test
     void aClientWithoutReconnectCausesAWarningAndWorks() {
         client.setOptions(ClientOptions.builder().autoReconnect(false).build());
-        List<String> warnings = new CopyOnWriteArrayList<>();
-        Logger log = Logger.getLogger("dev.holdfast.redis.lettuce.Sockets");
-        Handler handler = new Handler() {
-            @Override
-            public void publish(LogRecord entry) {
-                warnings.add(entry.getMessage());
-            }
-
-            @Override
-            public void flush() {}
-
-            @Override
-            public void close() {}
-        };
-        log.addHandler(handler);
-        try (LettuceTransport transport = LettuceTransport.of(client)) {
+        try (Logs logs = Logs.of("dev.holdfast.redis.lettuce.Sockets");
+                LettuceTransport transport = LettuceTransport.of(client)) {
             assertThat(ask(transport).orTimeout(20, TimeUnit.SECONDS).join()).isNotEmpty();
-            assertThat(warnings).anySatisfy(each -> assertThat(each).contains("autoReconnect(false)"));
-        } finally {
-            log.removeHandler(handler);
+            assertThat(logs.warnings()).anySatisfy(each -> assertThat(each).contains("autoReconnect(false)"));
         }
     }
 

@@ -1,17 +1,13 @@
 package dev.holdfast.redis.lettuce;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.redis.Credentials;
+import dev.holdfast.rig.Ports;
 import io.lettuce.core.RedisURI;
-import java.time.Duration;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.logging.Handler;
-import java.util.logging.Level;
-import java.util.logging.LogRecord;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,32 +41,15 @@ class RedisUrisTest {
 
     @Test
     void aWarningIsLoggedBeforeAPasswordIsSentUnencrypted() {
-        Queue<String> logged = new ConcurrentLinkedQueue<>();
-        Handler handler = new Handler() {
-            @Override
-            public void publish(LogRecord entry) {
-                if (entry.getLevel().equals(Level.WARNING)) logged.add(entry.getMessage() + entry.getParameters()[0]);
-            }
-
-            @Override
-            public void flush() {}
-
-            @Override
-            public void close() {}
-        };
-        Logger logger = Logger.getLogger("dev.holdfast.redis");
-        logger.addHandler(handler);
-        try {
-            LettuceTransport.builder("redis://ann:canary-7f3a@no-such-host.invalid")
-                    .connectTimeout(Duration.ofMillis(100))
-                    .connect();
-        } catch (BackendUnavailableException expected) {
-            assertThat(logged).singleElement().asString().contains("password", "rediss:", "no-such-host.invalid:6379");
-            assertThat(logged.toString()).doesNotContain("canary-7f3a");
-        } finally {
-            logger.removeHandler(handler);
+        try (Logs logs = Logs.of("dev.holdfast.redis")) {
+            LettuceTransport.Builder builder = LettuceTransport.builder("redis://ann:canary-7f3a@" + Ports.NO_HOST);
+            assertThatThrownBy(builder::connect).isInstanceOf(BackendUnavailableException.class);
+            assertThat(logs.warnings())
+                    .singleElement()
+                    .asString()
+                    .contains("password", "rediss:", Ports.NO_HOST + ":6379");
+            assertThat(logs.inFull().toString()).doesNotContain("canary-7f3a");
         }
-        assertThat(logged).isNotEmpty();
     }
 
     private static RedisURI parsed(String uri) {

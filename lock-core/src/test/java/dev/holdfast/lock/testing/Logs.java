@@ -1,0 +1,62 @@
+package dev.holdfast.lock.testing;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+
+/** What a logger and those below it log, until this is closed. */
+public final class Logs extends Handler implements AutoCloseable {
+
+    private final SimpleFormatter formatter = new SimpleFormatter();
+    private final List<LogRecord> entries = new CopyOnWriteArrayList<>();
+    private final Logger logger;
+
+    private Logs(Logger logger) {
+        this.logger = logger;
+    }
+
+    /** @param name of the logger; empty for all */
+    public static Logs of(String name) {
+        Logs logs = new Logs(Logger.getLogger(name));
+        logs.logger.addHandler(logs);
+        return logs;
+    }
+
+    /** The messages so far, with their parameters filled in. */
+    public List<String> messages() {
+        return entries.stream().map(formatter::formatMessage).toList();
+    }
+
+    /** Those of the messages that are warnings, or worse. */
+    public List<String> warnings() {
+        return entries.stream()
+                .filter(entry -> entry.getLevel().intValue() >= Level.WARNING.intValue())
+                .map(formatter::formatMessage)
+                .toList();
+    }
+
+    /** All that a log could show of each entry: also its stack trace, and parameters that the message does not use. */
+    public List<String> inFull() {
+        return entries.stream()
+                .map(entry -> formatter.format(entry) + Arrays.toString(entry.getParameters()))
+                .toList();
+    }
+
+    @Override
+    public void publish(LogRecord entry) {
+        entries.add(entry);
+    }
+
+    @Override
+    public void flush() {}
+
+    @Override
+    public void close() {
+        logger.removeHandler(this);
+    }
+}
