@@ -2,6 +2,7 @@ package dev.holdfast.lock.redis;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.SemaphoreSizeException;
+import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Copies;
 import dev.holdfast.lock.spi.GrantListener;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
 /**
@@ -52,7 +54,13 @@ public final class RedisLeaseStore implements LeaseStore {
      */
     private static final String PREVIOUS_SIZES = "sizes}:permits-size";
 
+    private static final System.Logger LOG = System.getLogger("dev.holdfast.redis");
+
+    private static final String NOT_KEPT = "Redis may keep the last fencing token of \"{0}\" for 48 h: neither for the"
+            + " tokenMemory, nor until a clock that was ahead has caught up. Cause: {1}. Such failures so far: {2}.";
+
     private final RedisTransport transport;
+    private final AtomicLong numbersNotKept = new AtomicLong();
     private final Outbox outbox;
     private final boolean owning;
     private volatile boolean closed;
@@ -213,7 +221,16 @@ public final class RedisLeaseStore implements LeaseStore {
 
     @Override
     public void keepNumber(String name, Kind kind, Duration time) {
-        run(LockScripts.KEEP, KeyLayout.of(kind).heldKeys(name).subList(0, 2), List.of(millis(time)));
+        run(LockScripts.KEEP, KeyLayout.of(kind).heldKeys(name).subList(0, 2), List.of(millis(time)))
+                .whenComplete((reply, failure) -> {
+                    if (failure != null && !closed) notKept(name, Futures.cause(failure));
+                });
+    }
+
+    /** Logs the 1st, 2nd, 4th, 8th... failure: a missing right makes every release fail so. */
+    private void notKept(String name, Throwable why) {
+        long count = numbersNotKept.incrementAndGet();
+        if (Long.bitCount(count) == 1) LOG.log(System.Logger.Level.WARNING, NOT_KEPT, name, why.getMessage(), count);
     }
 
     @Override

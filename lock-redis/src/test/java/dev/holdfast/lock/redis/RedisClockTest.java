@@ -9,6 +9,7 @@ import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.spi.LeaseStore.Renewal;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.testing.FaultyStore;
+import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.lettuce.LettuceTransport;
 import dev.holdfast.redis.testing.ClockedServer;
@@ -151,6 +152,21 @@ class RedisClockTest {
                 }
                 Awaitility.await().until(() -> tokenKeptFor().toHours() < 2);
             }
+        }
+    }
+
+    @Test
+    void aTokenMemoryThatTheServerRefusesIsLogged() {
+        server.command("ACL", "SETUSER", "default", "-pexpire");
+        try (Logs logs = Logs.of("dev.holdfast.redis");
+                Locks brief =
+                        Locks.builder(wire).tokenMemory(Duration.ofHours(1)).build()) {
+            take(brief, LONG).close();
+            Awaitility.await()
+                    .untilAsserted(() -> assertThat(logs.warnings())
+                            .anySatisfy(
+                                    text -> assertThat(text).contains("\"job\" for 48 h", "tokenMemory", "so far: 1")));
+            assertThat(tokenKeptFor()).isGreaterThan(Duration.ofHours(47));
         }
     }
 
