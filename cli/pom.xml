@@ -13,6 +13,7 @@
   <description>The command holdfast, for operators and shell scripts</description>
 
   <properties>
+    <forkCount>2</forkCount>
     <holdfast.lint>process-resources</holdfast.lint>
   </properties>
 

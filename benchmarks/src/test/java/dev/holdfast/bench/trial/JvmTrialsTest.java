@@ -8,8 +8,10 @@ import dev.holdfast.bench.subject.Subject;
 import dev.holdfast.rig.LocalRedis;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("demo")
 final class JvmTrialsTest {
 
     @Test

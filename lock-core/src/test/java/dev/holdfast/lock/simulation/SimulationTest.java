@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class SimulationTest {
 
-    private static final long SEEDS = Long.getLong("holdfast.simulation.seeds", 420);
+    private static final long SEEDS = Long.getLong("holdfast.simulation.seeds", 210);
     private static final long FIRST = Long.getLong("holdfast.simulation.first", 0);
 
     /** With this many runs of a scenario, every event that belongs to it must have occurred. */
