@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
             "All libraries take turns at the same work on one Redis, in several rounds. Ratios are taken round by round, and "
                     + "mean more than the figures of one machine. Nothing else should run meanwhile.",
             "",
-            "A full run takes about 45 minutes, and --quick at most 12.",
+            "On two cores a full run takes some hours, and --quick up to half an hour.",
             ""
         },
         exitCodeListHeading = "%nExit codes:%n",
@@ -65,7 +65,7 @@ public final class Bench implements Callable<Integer> {
 
     @Option(
             names = "--quick",
-            description = "at most 12 minutes: short rounds, and only what the first page of the report shows")
+            description = "up to half an hour: short rounds, and only what the first page of the report shows")
     boolean quick;
 
     @Option(
@@ -99,7 +99,7 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--minutes",
             paramLabel = "N",
-            description = "start nothing more after this time, 1 to 600 (default: 11 with --quick, else no limit)")
+            description = "start nothing more after this time, 1 to 600 (default: 28 with --quick, else no limit)")
     @Nullable
     Integer minutes;
 
@@ -173,8 +173,8 @@ public final class Bench implements Callable<Integer> {
                 1,
                 number("--rounds", rounds, quick ? 3 : 5, 1, 100),
                 Duration.ofMillis(number("--millis", millis, quick ? 400 : 1_000, 10, 600_000)));
-        // The last work may take another minute.
-        int limit = number("--minutes", minutes, quick && only.isEmpty() ? 11 : 600, 1, 600);
+        // The last work may take some minutes more.
+        int limit = number("--minutes", minutes, quick && only.isEmpty() ? 28 : 600, 1, 600);
         List<Work> works = works();
         List<Growth> curves = Growth.all().stream()
                 .filter(curve -> isChosen(curve.id()))

@@ -26,8 +26,7 @@ public record Growth(String id, String title, String axis, List<Integer> points,
     private static Growth of(String id, String title, String axis, List<Integer> points) {
         // The tables have this one as well. It is measured once, and both show the same.
         String shared = "growth-jvms-" + Works.JVMS;
-        // In short rounds the code of other JVMs is not compiled yet, and a hold costs twice as much.
-        UnaryOperator<RoundPlan> plan = axis.equals("JVMs") ? usual -> usual : RoundPlan::shorter;
+        UnaryOperator<RoundPlan> plan = axis.equals("JVMs") ? RoundPlan::forSeveralJvms : RoundPlan::shorter;
         return new Growth(id, title, axis, points, point -> {
             String name = id + "-" + point;
             return Work.of(name.equals(shared) ? "jvms-1-0ms" : name, title + ", " + point)

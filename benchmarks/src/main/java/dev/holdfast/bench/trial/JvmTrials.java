@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.HdrHistogram.Histogram;
 
@@ -45,12 +46,7 @@ public final class JvmTrials {
         public void warmUp(Duration longest) throws Exception {
             ask(jvms, jvm -> new Contention(context.name(), jvm, 1, 0, WARM_UP_MILLIS));
             String shared = context.name();
-            WarmUp.untilCompiled(
-                    longest,
-                    Duration.ofMillis(WARM_UP_MILLIS),
-                    time -> ask(jvms, jvm -> new Contention(shared, jvm, 1, 0, time.toMillis())).stream()
-                            .mapToLong(Result::compilingMillis)
-                            .sum());
+            warmUpAll(jvms, longest, () -> jvm -> new Contention(shared, jvm, 1, 0, WARM_UP_MILLIS));
         }
 
         @Override
@@ -117,6 +113,17 @@ public final class JvmTrials {
         };
     }
 
+    /** Repeats tasks of {@link #WARM_UP_MILLIS} until all these JVMs have compiled them. */
+    private static void warmUpAll(List<ChildJvm> jvms, Duration longest, Supplier<IntFunction<Record>> tasks)
+            throws Exception {
+        WarmUp.untilCompiled(
+                longest,
+                Duration.ofMillis(WARM_UP_MILLIS),
+                time -> ask(jvms, tasks.get()).stream()
+                        .mapToLong(Result::compilingMillis)
+                        .sum());
+    }
+
     /** Gives each JVM its task, and waits for the results. */
     private static List<Result> ask(List<ChildJvm> jvms, IntFunction<Record> tasks) throws IOException {
         for (int jvm = 0; jvm < jvms.size(); jvm++) jvms.get(jvm).send(tasks.apply(jvm));
@@ -145,12 +152,24 @@ public final class JvmTrials {
 
     private static Trial message(Subject subject, TrialContext context, ToLongFunction<Hold> end) throws Exception {
         List<ChildJvm> jvms = context.startJvms(subject, 2);
-        return time -> {
-            String[] channels = {context.name(), context.name()};
-            Histogram trips = new Histogram(3);
-            holds(ask(jvms, jvm -> new PingPong(channels[jvm], channels[1 - jvm], jvm == 0, time.toMillis())))
-                    .forEach(trip -> trips.recordValue(end.applyAsLong(trip) - trip.requested()));
-            return new Sample().with(Metric.HANDOVER, trips.getValueAtPercentile(50) / 1e3);
+        return new Trial() {
+            @Override
+            public void warmUp(Duration longest) throws Exception {
+                warmUpAll(jvms, longest, () -> pingPong(context, WARM_UP_MILLIS));
+            }
+
+            @Override
+            public Sample run(Duration time) throws IOException {
+                Histogram trips = new Histogram(3);
+                holds(ask(jvms, pingPong(context, time.toMillis())))
+                        .forEach(trip -> trips.recordValue(end.applyAsLong(trip) - trip.requested()));
+                return new Sample().with(Metric.HANDOVER, trips.getValueAtPercentile(50) / 1e3);
+            }
         };
+    }
+
+    private static IntFunction<Record> pingPong(TrialContext context, long millis) {
+        String[] channels = {context.name(), context.name()};
+        return jvm -> new PingPong(channels[jvm], channels[1 - jvm], jvm == 0, millis);
     }
 }

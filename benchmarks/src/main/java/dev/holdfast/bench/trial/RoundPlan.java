@@ -24,6 +24,11 @@ public record RoundPlan(int warmups, Duration compiling, int rounds, Duration ti
         return new RoundPlan(warmups, compiling.multipliedBy(times), rounds, time);
     }
 
+    /** Each JVM holds a shared lock only some hundred times a second, and all compile at once. */
+    RoundPlan forSeveralJvms() {
+        return compilingLonger(4);
+    }
+
     /** At most three rounds of half a second. For many points or added latency, which outweigh everything else. */
     public RoundPlan shorter() {
         return new RoundPlan(warmups, Math.min(rounds, 3), time.compareTo(HALF) < 0 ? time : HALF);
@@ -39,7 +44,7 @@ public record RoundPlan(int warmups, Duration compiling, int rounds, Duration ti
 
     @Override
     public String toString() {
-        return rounds + " rounds of " + time.toMillis() + " ms for each library, after a warm-up of up to "
-                + compiling.toSeconds() + " s until its code is compiled";
+        return rounds + " rounds of " + time.toMillis()
+                + " ms for each library, after a warm-up in which its code is compiled";
     }
 }

@@ -62,8 +62,8 @@ public final class Works {
                 uncontended(1),
                 uncontended(16),
                 uncontended(64),
-                Work.of("first-seconds", "Lock and unlock, 16 threads with separate locks, the first 5 s of a JVM")
-                        .by(JvmTrials::firstSeconds, LETTUCE, REDISSON, SHEDLOCK, HOLDFAST)
+                Work.of("first-seconds", "Lock and unlock, 16 threads with one lock each, the first 5 s of a JVM")
+                        .by(JvmTrials::firstSeconds, LETTUCE, REDISSON, SPRING, SHEDLOCK, HOLDFAST)
                         .expect(beside(LETTUCE).atLeast(0.8), beside(SHEDLOCK))
                         .plan(usual -> new RoundPlan(0, usual.rounds(), Duration.ofSeconds(5))),
                 retained(1)
@@ -106,9 +106,7 @@ public final class Works {
                                 ratio(HOLDFAST.title(), TRIP, HANDOVER).atMost(1.3),
                                 ratio(HOLDFAST.title(), TRIP_TO_THREAD, HANDOVER),
                                 ratio(HOLDFAST, REDISSON, HANDOVER).atMost(0.45),
-                                beside(LETTUCE))
-                        // Each JVM holds the lock only some hundred times a second, and all three compile at once.
-                        .plan(usual -> usual.compilingLonger(4)),
+                                beside(LETTUCE)),
                 jvms(4, 0),
                 jvms(1, 1),
                 jvms(4, 1).expect(value(THROUGHPUT).atLeast(920), value(P99).atMost(25_000)),
@@ -230,7 +228,8 @@ public final class Works {
                         "One lock, 3 JVMs of " + threads(threads) + ", held for " + heldMillis + " ms")
                 .by(others)
                 .by(JvmTrials.contention(JVMS, threads, heldMillis), WAITING)
-                .expect(beside(REDISSON), beside(SPRING));
+                .expect(beside(REDISSON), beside(SPRING))
+                .plan(usual -> heldMillis == 0 ? usual.forSeveralJvms() : usual.compilingLonger(2));
     }
 
     private static Work increments(String id, String title, int threads, Operation operation) {
