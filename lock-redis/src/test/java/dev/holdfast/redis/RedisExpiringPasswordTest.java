@@ -101,7 +101,7 @@ class RedisExpiringPasswordTest {
             source.set(() -> new Credentials(valid.user(), "canary-7f3a"));
             Awaitility.await()
                     .atMost(20, TimeUnit.SECONDS)
-                    .until(() -> logs.inFull().stream().anyMatch(each -> each.contains("WRONGPASS")));
+                    .until(() -> logs.warnings().stream().anyMatch(each -> each.contains("WRONGPASS")));
             source.set(server::current);
             assertThat(transport
                             .eval(Script.of("ping", "return ARGV[1]"), List.of(), List.of("1"))

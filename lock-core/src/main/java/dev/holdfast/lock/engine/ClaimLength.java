@@ -17,8 +17,8 @@ import java.time.Duration;
  * <p>The delays are those of the store's answers. The estimate doubles with each answer that takes longer, and with each grant
  * that is heard of too late; it shrinks by a 64th with each other answer. So about one answer in fifty takes longer than the
  * estimate, and a single slow one hardly counts. A process that stood still for more than a second is no reason to let the
- * others wait for as long next time. The first estimate is a guess, and shrinks by an 8th with each of the first answers: a client
- * that seldom locks would keep it for hours.
+ * others wait for as long next time. The first estimate is a guess, and shrinks by an 8th with each of the first answers.
+ * Otherwise a client that seldom locks would keep it for hours.
  *
  * <p>Thread-safe: of two answers at one moment, one may not be counted.
  */

@@ -32,19 +32,21 @@ public final class Logs extends Handler implements AutoCloseable {
         return entries.stream().map(formatter::formatMessage).toList();
     }
 
-    /** Those of the messages that are warnings, or worse. */
+    /** As {@link #inFull}, of warnings and worse only. */
     public List<String> warnings() {
         return entries.stream()
                 .filter(entry -> entry.getLevel().intValue() >= Level.WARNING.intValue())
-                .map(formatter::formatMessage)
+                .map(this::inFull)
                 .toList();
     }
 
     /** All that a log could show of each entry: also its stack trace, and parameters that the message does not use. */
     public List<String> inFull() {
-        return entries.stream()
-                .map(entry -> formatter.format(entry) + Arrays.toString(entry.getParameters()))
-                .toList();
+        return entries.stream().map(this::inFull).toList();
+    }
+
+    private String inFull(LogRecord entry) {
+        return formatter.format(entry) + Arrays.toString(entry.getParameters());
     }
 
     @Override

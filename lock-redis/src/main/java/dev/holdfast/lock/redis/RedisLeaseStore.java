@@ -56,8 +56,9 @@ public final class RedisLeaseStore implements LeaseStore {
 
     private static final System.Logger LOG = System.getLogger("dev.holdfast.redis");
 
-    private static final String NOT_KEPT = "Redis may keep the last fencing token of \"{0}\" for 48 h: neither for the"
-            + " tokenMemory, nor until a clock that was ahead has caught up. Cause: {1}. Such failures so far: {2}.";
+    private static final String NOT_KEPT =
+            "Could not set for how long Redis keeps the last fencing token of \"{0}\": {1}."
+                    + " It may stay for 48 h, whatever the tokenMemory or a clock that was ahead needs. Failures so far: {2}.";
 
     private final RedisTransport transport;
     private final AtomicLong numbersNotKept = new AtomicLong();

@@ -165,7 +165,7 @@ class RedisClockTest {
             Awaitility.await()
                     .untilAsserted(() -> assertThat(logs.warnings())
                             .anySatisfy(
-                                    text -> assertThat(text).contains("\"job\" for 48 h", "tokenMemory", "so far: 1")));
+                                    text -> assertThat(text).contains("\"job\"", "48 h", "tokenMemory", "so far: 1")));
             assertThat(tokenKeptFor()).isGreaterThan(Duration.ofHours(47));
         }
     }
