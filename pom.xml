@@ -72,9 +72,8 @@
     <!-- Processes that test at once, each with a server of its own. Modules whose tests mostly wait have more. -->
     <forkCount>3</forkCount>
     <!-- Processes that live for seconds spend more on the last compiler and on threads of a collector than they gain.
-         Without a size for the metaspace they would collect all garbage several times while they load their classes.
          Asynchronous stages use the common pool only where it has two threads at the least. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=128m -Djava.util.concurrent.ForkJoinPool.common.parallelism=3</argLine>
+    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.util.concurrent.ForkJoinPool.common.parallelism=3</argLine>
     <!-- Tests with these tags have profiles. -->
     <excludedGroups>topology,containers,demo</excludedGroups>
     <!-- Modules with tests on a Redis set it to "test", and name what is tested over Redisson too. -->
