@@ -31,7 +31,7 @@ public record RoundPlan(int warmups, Duration compiling, int rounds, Duration ti
 
     /** At most three rounds of half a second. For many points or added latency, which outweigh everything else. */
     public RoundPlan shorter() {
-        return new RoundPlan(warmups, Math.min(rounds, 3), time.compareTo(HALF) < 0 ? time : HALF);
+        return new RoundPlan(warmups, compiling, Math.min(rounds, 3), time.compareTo(HALF) < 0 ? time : HALF);
     }
 
     /**
