@@ -62,8 +62,9 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- A fixed timestamp makes the jars reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <!-- A module that sets it to "process-resources" is compiled by Error Prone and NullAway. -->
-    <holdfast.lint>none</holdfast.lint>
+    <!-- A module that sets holdfast.lint to ${holdfast.linter} is checked by Error Prone and NullAway. -->
+    <holdfast.lint/>
+    <holdfast.linter>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${holdfast.lint.jspecify}</holdfast.linter>
     <!-- Only a JDK from 22 on reads the nullness of type arguments from compiled classes. -->
     <holdfast.lint.jspecify>false</holdfast.lint.jspecify>
 
@@ -194,38 +195,12 @@
                 <compilerArgs combine.children="append">
                   <!-- Javadoc that names what is not there, or is not well-formed. What is missing, the profile release reports. -->
                   <arg>-Xdoclint:all/protected,-missing</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-            <execution>
-              <!-- Before default-compile, which then finds everything compiled. -->
-              <id>lint</id>
-              <phase>${holdfast.lint}</phase>
-              <goals>
-                <goal>compile</goal>
-              </goals>
-              <configuration>
-                <!-- The plugin needs internals of the compiler, which only a process of its own may open. -->
-                <fork>true</fork>
-                <compilerArgs combine.children="append">
-                  <arg>-Xdoclint:all/protected,-missing</arg>
+                  <!-- The linter needs these two, and the internals of the compiler that .mvn/jvm.config opens. -->
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${holdfast.lint.jspecify}</arg>
-                  <!-- That process lives for seconds: see argLine. -->
-                  <arg>-J-XX:TieredStopAtLevel=1</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                  <arg>${holdfast.lint}</arg>
                 </compilerArgs>
-                <annotationProcessorPaths>
+                <annotationProcessorPaths combine.children="append">
                   <path>
                     <groupId>com.google.errorprone</groupId>
                     <artifactId>error_prone_core</artifactId>
@@ -260,6 +235,9 @@
             <excludes>
               <exclude>none</exclude>
             </excludes>
+            <systemPropertyVariables>
+              <java.util.logging.config.file>${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties</java.util.logging.config.file>
+            </systemPropertyVariables>
           </configuration>
           <executions>
             <execution>

@@ -14,7 +14,7 @@
 
   <properties>
     <forkCount>2</forkCount>
-    <holdfast.lint>process-resources</holdfast.lint>
+    <holdfast.lint>${holdfast.linter}</holdfast.lint>
   </properties>
 
   <dependencies>

@@ -16,7 +16,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
-    <holdfast.lint>process-resources</holdfast.lint>
+    <holdfast.lint>${holdfast.linter}</holdfast.lint>
   </properties>
 
   <dependencies>

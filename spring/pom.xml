@@ -14,7 +14,7 @@
 
   <properties>
     <forkCount>2</forkCount>
-    <holdfast.lint>process-resources</holdfast.lint>
+    <holdfast.lint>${holdfast.linter}</holdfast.lint>
     <!-- As an application of this Spring Boot has them. -->
     <lettuce.version>${spring-boot.lettuce.version}</lettuce.version>
     <netty.version>${spring-boot.netty.version}</netty.version>
@@ -209,26 +209,6 @@
             </path>
           </annotationProcessorPaths>
         </configuration>
-        <executions>
-          <execution>
-            <!-- It compiles first, so it needs the processors too. -->
-            <id>lint</id>
-            <configuration>
-              <annotationProcessorPaths combine.children="append">
-                <path>
-                  <groupId>org.springframework.boot</groupId>
-                  <artifactId>spring-boot-configuration-processor</artifactId>
-                  <version>${spring-boot.version}</version>
-                </path>
-                <path>
-                  <groupId>org.springframework.boot</groupId>
-                  <artifactId>spring-boot-autoconfigure-processor</artifactId>
-                  <version>${spring-boot.version}</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

@@ -13,8 +13,8 @@
   <description>For the tests of applications: a server in memory that fails on request, and a search for races</description>
 
   <properties>
-    <forkCount>2</forkCount>
-    <holdfast.lint>process-resources</holdfast.lint>
+    <forkCount>1</forkCount>
+    <holdfast.lint>${holdfast.linter}</holdfast.lint>
   </properties>
 
   <dependencies>

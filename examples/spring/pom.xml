@@ -16,7 +16,7 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <forkCount>1</forkCount>
-    <holdfast.lint>process-resources</holdfast.lint>
+    <holdfast.lint>${holdfast.linter}</holdfast.lint>
     <!-- Its jar with all libraries is for ./demo spring, which says "package". -->
     <holdfast.spring.jar>none</holdfast.spring.jar>
     <!-- As this Spring Boot has them. -->

@@ -7,19 +7,17 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.holdfast.lock.architecture.OneWayToBlock;
 
-@AnalyzeClasses(
-        packages = "dev.holdfast",
-        importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.NoTestJars.class})
+@AnalyzeClasses(packages = "dev.holdfast", importOptions = ArchitectureTest.ThisModule.class)
 class ArchitectureTest {
 
-    /** The tests of other modules come as jars, and what they share as a module. */
-    static final class NoTestJars implements ImportOption {
+    /** The other modules check themselves. */
+    static final class ThisModule implements ImportOption {
         @Override
         public boolean includes(Location location) {
-            return !location.contains("-tests.jar") && !location.contains("/dev/holdfast/rig/");
+            return location.contains("/holdfast/target/classes/");
         }
     }
 
     @ArchTest
-    static final ArchRule threadsWaitInOneWay = OneWayToBlock.exceptFor("ReplicationWaitQueue", "LazyConnection");
+    static final ArchRule threadsWaitInOneWay = OneWayToBlock.exceptFor();
 }

@@ -9,7 +9,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaPackage;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -150,9 +149,8 @@ class LockCoreArchitectureTest {
         assertThat(sources().filter(file -> block.matcher(read(file)).find())).isEmpty();
     }
 
-    @Test
-    void everyPackageIsNullMarkedAndDescribed() {
-        JavaClasses all = main();
+    @ArchTest
+    void everyPackageIsNullMarkedAndDescribed(JavaClasses all) {
         assertThat(all.stream().map(JavaClass::getPackage).distinct())
                 .allMatch(each -> each.isAnnotatedWith(NullMarked.class), "has @NullMarked")
                 .extracting(JavaPackage::getName)
@@ -160,20 +158,13 @@ class LockCoreArchitectureTest {
                         .contains("/**"));
     }
 
-    @Test
-    void mostTypesAreNotPublic() {
-        List<JavaClass> types =
-                main().stream().filter(JavaClass::isTopLevelClass).toList();
+    @ArchTest
+    void mostTypesAreNotPublic(JavaClasses all) {
+        List<JavaClass> types = all.stream().filter(JavaClass::isTopLevelClass).toList();
         long published = types.stream()
                 .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
                 .count();
         assertThat(published).isLessThan(types.size() * 6L / 10);
-    }
-
-    private static JavaClasses main() {
-        return new ClassFileImporter()
-                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                .importPackages(ROOT);
     }
 
     private static Stream<Path> sources() throws IOException {

@@ -85,8 +85,9 @@ public abstract class LeaseContract extends Contract {
         fixture.passes(leases(1));
         lease.close();
         int sent = peer.wire().calls().size();
+        Peer other = peer();
         fixture.during(leases(2), "the name stays free", () -> {
-            peer().take(name, manual()).close();
+            other.take(name, manual()).close();
             return true;
         });
         assertThat(peer.wire().calls()).hasSize(sent);

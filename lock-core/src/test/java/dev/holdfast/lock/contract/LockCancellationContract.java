@@ -156,8 +156,9 @@ public abstract class LockCancellationContract extends Contract {
         peer.wire().letGo();
         fixture.passes(leases(0.1));
         peer().take(name, renewed()).close();
+        Peer other = peer();
         fixture.during(leases(1.5), "it stays free", () -> {
-            peer().take(name, renewed()).close();
+            other.take(name, renewed()).close();
             return true;
         });
     }
@@ -267,8 +268,9 @@ public abstract class LockCancellationContract extends Contract {
         }
         fixture.eventually("all are settled", () -> stages.stream().allMatch(CompletableFuture::isDone));
         becomesFree(name);
+        Peer other = peer();
         fixture.during(leases(2), "it stays free", () -> {
-            peer().take(name, renewed()).close();
+            other.take(name, renewed()).close();
             return true;
         });
         // A request that may still be under way is released twice more, a second apart. After that nothing is sent.

@@ -28,6 +28,10 @@ import java.util.function.BooleanSupplier;
 final class InMemoryFixture implements LockFixture {
 
     private static final Duration STEP = Duration.ofMillis(5);
+
+    /** A day in steps of milliseconds would take seconds. Timers run at their own time with any step. */
+    private static final int MOST_STEPS = 20_000;
+
     private static final Duration GENEROUS = Duration.ofMinutes(5);
 
     private final VirtualTime time = new VirtualTime();
@@ -100,12 +104,13 @@ final class InMemoryFixture implements LockFixture {
     @Override
     public void during(Duration duration, String what, BooleanSupplier condition) {
         long end = time.elapsedNanos() + duration.toNanos();
+        long step = Math.max(STEP.toNanos(), duration.toNanos() / MOST_STEPS);
         while (true) {
             letThreadsRun();
             if (!condition.getAsBoolean()) throw new AssertionError("no longer: " + what);
             long left = end - time.elapsedNanos();
             if (left <= 0) return;
-            time.advance(Duration.ofNanos(Math.min(left, STEP.toNanos())));
+            time.advance(Duration.ofNanos(Math.min(left, step)));
         }
     }
 
