@@ -18,8 +18,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Timeout;
 
 /** Base of tests with one client on a {@link ScriptedStore}, in virtual time and on one thread. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 abstract class Scripted {
 
     static final Duration LEASE = Duration.ofSeconds(30);
@@ -36,6 +38,10 @@ abstract class Scripted {
     final VirtualTime time = new VirtualTime();
     final ScriptedStore store = new ScriptedStore();
     final List<LockListener.Arrival> arrivals = new ArrayList<>();
+
+    /** A lease that the garbage collector takes is not renewed any more, and a test would wait for that for ever. */
+    private final List<Lease> reachable = new ArrayList<>();
+
     final Locks locks = Locks.builder(store)
             .time(time)
             .callbacks(new Trampoline())
@@ -44,6 +50,7 @@ abstract class Scripted {
                 @Override
                 public void acquired(Subject subject, Lease lease, Duration waited, Arrival arrival) {
                     arrivals.add(arrival);
+                    reachable.add(lease);
                 }
             })
             .build();
