@@ -258,12 +258,12 @@ final class AcquireAttempt {
         else if (state instanceof Securing) return;
         else if (failure != null) failed(sent, Futures.cause(failure), actions);
         else if (reply instanceof Reply.Granted granted && !question.grantMayBeRevoked)
-            granted(sent, granted, deadline, actions);
-        else if (reply instanceof Reply.Busy busy) busy(question, sent, busy, actions);
+            answeredGranted(sent, granted, deadline, actions);
+        else if (reply instanceof Reply.Busy busy) answeredBusy(question, sent, busy, actions);
         else ask(actions);
     }
 
-    private void granted(Sent sent, Reply.Granted granted, Deadline deadline, List<Runnable> actions) {
+    private void answeredGranted(Sent sent, Reply.Granted granted, Deadline deadline, List<Runnable> actions) {
         if (deadline.remaining(client.time) == 0) {
             failed(sent, new OutcomeUnknownException(TOO_LATE, null), actions);
         } else {
@@ -273,7 +273,7 @@ final class AcquireAttempt {
         }
     }
 
-    private void busy(Question question, Sent sent, Reply.Busy busy, List<Runnable> actions) {
+    private void answeredBusy(Question question, Sent sent, Reply.Busy busy, List<Runnable> actions) {
         boolean isFirst = !hasAnswered;
         hasAnswered = true;
         answers = answers.withBusy(sent, busy);
@@ -293,7 +293,7 @@ final class AcquireAttempt {
         else {
             long pause = pause(busy.remaining());
             timer = client.timers.at(
-                    client.time.nanos() + (isFirst ? Math.min(pause, FIRST_PAUSE) : pause), resource::ask);
+                    client.time.nanos() + (isFirst ? Math.min(pause, FIRST_PAUSE) : pause), resource::poll);
         }
     }
 
@@ -319,7 +319,7 @@ final class AcquireAttempt {
         if (hasEnded()) return;
         resource.waiting().setTimeouts();
         client.timers.cancel(timer);
-        timer = client.timers.at(now + retryPause(), resource::ask);
+        timer = client.timers.at(now + retryPause(), resource::poll);
     }
 
     /**
@@ -350,7 +350,7 @@ final class AcquireAttempt {
      * remains, the store is asked first: its answer is a full lease, and a caller that is woken late on a busy machine still
      * has it.
      */
-    void granted(long grant, Duration reserved, List<Runnable> actions) {
+    void grantMessage(long grant, Duration reserved, List<Runnable> actions) {
         Sent busySince = answers.grantedAfter(grant, client.time, pause(Duration.ZERO) / 4 * 5);
         Sent base = busySince != null ? busySince : firstSent;
         if (base == null || grant <= answers.lastGrant() || state instanceof Securing) return;
@@ -412,7 +412,7 @@ final class AcquireAttempt {
         LeaseOptions options = resource.waiting().first().options;
         Durability wanted = options.durability().orElse(null);
         if (wanted == null || wanted.equals(confirmedDurability))
-            state = new Granted(resource.granted(owner, grant, deadline, arrival, actions));
+            state = new Granted(resource.beginLease(owner, grant, deadline, arrival, actions));
         else secure(grant, arrival, StoreLease.longest(options), wanted, actions);
     }
 

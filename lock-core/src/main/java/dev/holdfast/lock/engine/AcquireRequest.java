@@ -34,10 +34,10 @@ final class AcquireRequest {
     final CompletableFuture<@Nullable Hold> result = new CompletableFuture<>();
 
     /** How long the caller waits, in nanoseconds: 0 not at all, {@link Long#MAX_VALUE} for ever. */
-    long patience;
+    long longestWait;
 
-    /** The thread to interrupt when the hold is lost. */
-    final @Nullable Thread thread;
+    /** The thread to interrupt when the hold is lost; null if none. */
+    final @Nullable Thread toInterrupt;
 
     /**
      * The thread that blocks in this call, for inspection; 0 for an asynchronous call. Only its id, because a reference
@@ -86,8 +86,8 @@ final class AcquireRequest {
         this.mode = mode;
         this.options = options;
         this.startedAt = client.time.nanos();
-        this.patience = wait == null ? Long.MAX_VALUE : wait.toNanos();
-        this.thread = interrupted ? thread : null;
+        this.longestWait = wait == null ? Long.MAX_VALUE : wait.toNanos();
+        this.toInterrupt = interrupted ? thread : null;
         this.threadId = thread == null ? 0 : thread.getId();
         this.threadName = thread == null ? "" : thread.getName();
     }
@@ -107,16 +107,16 @@ final class AcquireRequest {
     boolean awaitIdle(long now, long most) {
         if (awaitsIdle || waits()) return false;
         awaitsIdle = true;
-        patience = now - startedAt + most;
+        longestWait = now - startedAt + most;
         return true;
     }
 
     boolean waits() {
-        return patience > 0;
+        return longestWait > 0;
     }
 
     boolean hasEnd() {
-        return patience < Long.MAX_VALUE;
+        return longestWait < Long.MAX_VALUE;
     }
 
     boolean isDue(long now) {
@@ -124,7 +124,7 @@ final class AcquireRequest {
     }
 
     long end() {
-        return startedAt + patience;
+        return startedAt + longestWait;
     }
 
     // ---- what the caller does

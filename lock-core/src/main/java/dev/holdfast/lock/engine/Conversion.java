@@ -216,7 +216,7 @@ final class Conversion {
 
     private void converted(@Nullable Hold hold) {
         if (hold == null) throw new IllegalStateException("a grant was adopted and gave no hold");
-        hold.markHandedOut();
+        hold.markReceived();
         result.complete(Optional.of(new LeaseHandle.OfLock(hold)));
     }
 

@@ -52,14 +52,14 @@ final class Hold {
     private volatile int endReported;
 
     /** Whether the caller has received the hold. Only then is a loss reported to the listener and to the trace. */
-    private boolean handedOut;
+    private boolean received;
 
     /** The lease object that the application has; null before it gets one. */
     private volatile @Nullable WeakReference<LeaseHandle> leaseObject;
 
     private boolean abandoned;
 
-    private @Nullable Thread thread;
+    private @Nullable Thread toInterrupt;
     private volatile boolean held = true;
     private @Nullable LossCause cause;
     private @Nullable CompletableFuture<LossCause> lossFuture;
@@ -74,7 +74,7 @@ final class Hold {
             long startedAt) {
         this.resource = resource;
         this.storeLease = storeLease;
-        this.thread = request.thread;
+        this.toInterrupt = request.toInterrupt;
         this.threadId = request.threadId;
         this.threadName = request.threadName;
         this.trail = request.trail;
@@ -135,20 +135,20 @@ final class Hold {
     void lose(LossCause why, LockClient client, List<Runnable> actions) {
         held = false;
         cause = why;
-        if (thread != null) thread.interrupt();
+        if (toInterrupt != null) toInterrupt.interrupt();
         CompletableFuture<LossCause> toTell = lossFuture;
         if (toTell != null) actions.add(() -> client.callback(() -> toTell.complete(why)));
-        if (handedOut) tellLoss(why, since(client.time.nanos()), actions);
+        if (received) tellLoss(why, since(client.time.nanos()), actions);
     }
 
     /**
      * Notes that the caller has received the hold. From now on the listener and the trace are notified of a loss, including
      * one that has happened already.
      */
-    void markHandedOut() {
+    void markReceived() {
         if (trail == LockTracer.Trail.NONE && !resource.client().isHeard()) return;
         resource.runUnderMutex(actions -> {
-            handedOut = true;
+            received = true;
             LossCause why = cause;
             if (why != null) tellLoss(why, Duration.ZERO, actions);
         });
@@ -163,7 +163,7 @@ final class Hold {
     /** Reports to the trace, on this thread, that the caller has received the hold. */
     void traceAcquired() {
         if (trail != LockTracer.Trail.NONE) trail.acquired(arrival, token());
-        markHandedOut();
+        markReceived();
     }
 
     /** How long it had been held at this time. */
@@ -220,8 +220,8 @@ final class Hold {
         });
     }
 
-    /** The application gets this object, by which it can release the hold. */
-    void handOutAs(LeaseHandle lease) {
+    /** Remembers the object by which the application can release the hold, for {@link #checkAbandoned}. */
+    void watch(LeaseHandle lease) {
         leaseObject = new WeakReference<>(lease);
     }
 
@@ -268,7 +268,7 @@ final class Hold {
      */
     void interruptOnLoss(Thread holder) {
         resource.runUnderMutex(actions -> {
-            if (cause == null) thread = holder;
+            if (cause == null) toInterrupt = holder;
             else holder.interrupt();
         });
     }

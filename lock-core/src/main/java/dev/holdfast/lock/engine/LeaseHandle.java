@@ -32,7 +32,7 @@ public abstract class LeaseHandle implements Lease {
 
     private LeaseHandle(Hold hold) {
         this.hold = hold;
-        hold.handOutAs(this);
+        hold.watch(this);
     }
 
     @Override

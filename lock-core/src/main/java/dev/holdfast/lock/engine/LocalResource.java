@@ -55,8 +55,8 @@ final class LocalResource {
     private final Subject subject;
 
     /**
-     * Not reentrant: no step begins within another. And it refers to no thread, which would cost the garbage collector more
-     * than a renewal costs here, where thousands of old objects are renewed.
+     * Not reentrant: no step begins within another. A {@code ReentrantLock} would store its thread in thousands of old
+     * objects, which costs the garbage collector more than their renewals cost.
      */
     private final StampedLock mutex = new StampedLock();
 
@@ -97,7 +97,7 @@ final class LocalResource {
         return callUnderMutex(actions -> {
             if (retired) return false;
             request.resource = this;
-            // The request has just been made: each further reading of a clock would be felt in a retained lease.
+            // By the request's own time: reading the clock is much of what a retained lock costs.
             loseExpired(request.startedAt, actions);
             if (retained != null) {
                 reuse(retained, request, actions);
@@ -130,7 +130,7 @@ final class LocalResource {
             // Whoever was granted the name holds it: what is retained here was lost without our knowing.
             if (retained != null) lose(retained, LossCause.REFUSED, actions);
             StoreLease storeLease = new StoreLease(this, owner, request.options, grant, deadline);
-            handOut(storeLease, request, arrival, actions);
+            handOut(storeLease, request, arrival, client.time.nanos(), actions);
             begin(storeLease, actions);
             return true;
         });
@@ -185,10 +185,10 @@ final class LocalResource {
      * Handles the message that another client's release granted the name to this owner. Returns false if nobody here
      * waits for this grant.
      */
-    boolean granted(OwnerId owner, long grant, Duration reserved) {
+    boolean grantMessage(OwnerId owner, long grant, Duration reserved) {
         return callUnderMutex(actions -> {
             AcquireAttempt current = attempt;
-            if (current != null && current.owner.equals(owner)) current.granted(grant, reserved, actions);
+            if (current != null && current.owner.equals(owner)) current.grantMessage(grant, reserved, actions);
             else return storeLeaseOf(owner) != null;
             return true;
         });
@@ -236,7 +236,7 @@ final class LocalResource {
     }
 
     /** Asks the store now: the poll is due. */
-    void ask() {
+    void poll() {
         runUnderMutex(actions -> {
             if (attempt != null) attempt.askNow(actions);
         });
@@ -311,7 +311,7 @@ final class LocalResource {
      * The current attempt was granted: its first request becomes the holder, and readers that waited with that request
      * share the lease.
      */
-    StoreLease granted(OwnerId owner, long grant, Deadline deadline, Arrival arrival, List<Runnable> actions) {
+    StoreLease beginLease(OwnerId owner, long grant, Deadline deadline, Arrival arrival, List<Runnable> actions) {
         long now = client.time.nanos();
         loseExpired(now, actions);
         AcquireRequest first = waiting.first();
@@ -372,10 +372,6 @@ final class LocalResource {
     private void begin(StoreLease storeLease, List<Runnable> actions) {
         storeLeases.add(storeLease);
         storeLease.begin(actions);
-    }
-
-    private void handOut(StoreLease storeLease, AcquireRequest request, Arrival arrival, List<Runnable> actions) {
-        handOut(storeLease, request, arrival, client.time.nanos(), actions);
     }
 
     private void handOut(

@@ -68,7 +68,7 @@ public final class LockClient implements GrantListener {
     final RenewalBatcher renewals;
     final ReleaseQueue releases = new ReleaseQueue(this);
 
-    /** Of those that do not wait in the queue. */
+    /** The releases under way that bypass {@link #releases}. */
     final AtomicInteger releasesUnderWay = new AtomicInteger();
 
     final Duration patience;
@@ -157,7 +157,7 @@ public final class LockClient implements GrantListener {
         try {
             while (!resource(request.subject).submit(request)) Thread.onSpinWait();
         } catch (Throwable e) {
-            // Its caller is told, and does not wait for it.
+            // The caller gets this exception, so nobody would take a later grant.
             cancel(request);
             throw e;
         }
@@ -270,7 +270,7 @@ public final class LockClient implements GrantListener {
     public void granted(String name, OwnerId owner, long grant, Duration reserved) {
         Subject subject = new Subject(owner.mode().kind(), name);
         LocalResource resource = resources.get(subject);
-        if (resource != null && resource.granted(owner, grant, reserved)) return;
+        if (resource != null && resource.grantMessage(owner, grant, reserved)) return;
         // It may be for another process, which was copied from this one before the last gap.
         if (!numbers.contains(owner.number())) return;
         // Nobody here waits for this grant any more: it is the late result of a request that was given up.
@@ -281,7 +281,7 @@ public final class LockClient implements GrantListener {
     @Override
     public void worthAsking(String name, OwnerId owner) {
         LocalResource resource = resourceOf(name, owner);
-        if (resource != null) resource.ask();
+        if (resource != null) resource.poll();
     }
 
     @Override

@@ -29,10 +29,7 @@ final class RenewalBatcher {
         this.store = store;
     }
 
-    /**
-     * Adds a renewal to the next batch. Must be called by a timer: {@link #send} follows when the timers of that moment
-     * have fired.
-     */
+    /** Adds a renewal to the next batch. That is sent when the next timers have fired, or after a reconnect. */
     void add(Renewal renewal, Answer answer) {
         asked.add(new Asked(renewal, answer));
     }

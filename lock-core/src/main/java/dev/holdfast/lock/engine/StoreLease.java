@@ -68,7 +68,7 @@ final class StoreLease implements Runnable {
     /** Longest time for which a lease is handed over locally, so that other clients get their turn. */
     private static final long LONGEST_TURN = Duration.ofMillis(12).toNanos();
 
-    /** How often a renewal says nothing of those before it, which lets the store leave something out. */
+    /** The time between two full renewals. Those in between are marked as repetitions, for which the store does less. */
     private static final long RENEWED_IN_FULL = Duration.ofMinutes(5).toNanos();
 
     /** A renewal may be sent early by the lease divided by this, to share a batch with others. */

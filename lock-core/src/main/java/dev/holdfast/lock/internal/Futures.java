@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** What every client does with the stages of its store: start them, hand them to callers, wait for them. */
 public final class Futures {
@@ -28,6 +29,15 @@ public final class Futures {
         } catch (Throwable e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /** Completes {@code to} with the result of {@code from}, or with the {@linkplain #cause cause} of its failure. */
+    public static <T extends @Nullable Object> void forward(
+            CompletionStage<? extends T> from, CompletableFuture<T> to) {
+        from.whenComplete((value, failure) -> {
+            if (failure == null) to.complete(value);
+            else to.completeExceptionally(cause(failure));
+        });
     }
 
     /**
@@ -72,7 +82,7 @@ public final class Futures {
      * Waits for the result. An interrupt does not end the wait. Not for a stage that is completed on the callback
      * executor: the caller may be that executor's only thread.
      */
-    public static <T> T join(CompletionStage<T> stage) {
+    public static <T extends @Nullable Object> T join(CompletionStage<T> stage) {
         try {
             return Blocking.join(stage.toCompletableFuture());
         } catch (CompletionException e) {
