@@ -24,7 +24,7 @@ public abstract class ForwardingTransport implements RedisTransport {
 
     /** @param delegate closed when this transport is closed */
     protected ForwardingTransport(RedisTransport delegate) {
-        this.delegate = Check.notNull("within", delegate);
+        this.delegate = Check.notNull("delegate", delegate);
     }
 
     /**

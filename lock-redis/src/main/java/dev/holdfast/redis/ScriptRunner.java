@@ -56,15 +56,9 @@ public final class ScriptRunner {
      *     OutcomeUnknownException} if it may have been
      */
     public CompletionStage<List<String>> run(Script script, List<String> keys, List<String> args) {
-        List<String> numbered = withRequestNumber(args);
-        String request = numbered.get(args.size());
-        CompletableFuture<List<String>> answer = new CompletableFuture<>();
-        transport.evalsha(script, keys, numbered).whenComplete((reply, failure) -> {
-            if (failure == null) acceptReply(answer, script, request, reply);
-            else if (Futures.cause(failure) instanceof ScriptMissingException) sendText(answer, script, keys, numbered);
-            else fail(answer, script, keys, numbered, Futures.cause(failure));
-        });
-        return answer;
+        Request request = new Request(script, keys, args);
+        request.sendDigest();
+        return request.answer;
     }
 
     /**
@@ -80,65 +74,17 @@ public final class ScriptRunner {
      */
     public CompletionStage<Waited> runThenWait(
             Script script, List<String> keys, List<String> args, Copies wanted, Duration timeout) {
-        List<String> numbered = withRequestNumber(args);
+        Request request = new Request(script, keys, args);
         CompletableFuture<Waited> answer = new CompletableFuture<>();
-        transport.evalThenWait(script, keys, numbered, wanted, timeout).whenComplete((waited, failure) -> {
-            if (failure != null) {
-                answer.completeExceptionally(Futures.cause(failure));
-                return;
-            }
-            CompletableFuture<List<String>> reply = new CompletableFuture<>();
-            acceptReply(reply, script, numbered.get(args.size()), waited.answer());
-            reply.whenComplete((scriptReply, mismatch) -> {
-                if (mismatch == null) answer.complete(new Waited(scriptReply, waited.reached()));
-                else answer.completeExceptionally(mismatch);
-            });
-        });
+        Futures.forward(
+                transport
+                        .evalThenWait(script, keys, request.numbered, wanted, timeout)
+                        .thenCompose(waited -> {
+                            request.accept(waited.answer());
+                            return request.answer.thenApply(reply -> new Waited(reply, waited.reached()));
+                        }),
+                answer);
         return answer;
-    }
-
-    private static List<String> withRequestNumber(List<String> args) {
-        List<String> numbered = new ArrayList<>(args.size() + 1);
-        numbered.addAll(args);
-        numbered.add(Long.toString(REQUESTS.incrementAndGet(), Character.MAX_RADIX));
-        return numbered;
-    }
-
-    private void sendText(
-            CompletableFuture<List<String>> answer, Script script, List<String> keys, List<String> numbered) {
-        String request = numbered.get(numbered.size() - 1);
-        transport.eval(script, keys, numbered).whenComplete((reply, failure) -> {
-            if (failure == null) acceptReply(answer, script, request, reply);
-            else fail(answer, script, keys, numbered, Futures.cause(failure));
-        });
-    }
-
-    /**
-     * Handles a refusal. Some scripts are sent once more, without their first line:
-     *
-     * <ul>
-     *   <li>All, if the server does not know such a line: it was replaced by an older one.
-     *   <li>Those that only read, if the server refuses writes: then it refuses each script with a first line. They are not
-     *     sent in that form at first, because a server that has become a replica must keep refusing them: its data may be
-     *     long out of date.
-     * </ul>
-     */
-    private void fail(
-            CompletableFuture<List<String>> answer,
-            Script script,
-            List<String> keys,
-            List<String> numbered,
-            Throwable cause) {
-        boolean isOlder = ServerErrors.isOfUnknownFirstLine(cause);
-        if (!isOlder && (!script.isReadOnly() || !ServerErrors.isWriteRefusal(cause))) {
-            answer.completeExceptionally(cause);
-            return;
-        }
-        run(script.withoutShebangLine(), keys, numbered.subList(0, numbered.size() - 1))
-                .whenComplete((reply, failure) -> {
-                    if (failure == null) answer.complete(reply);
-                    else answer.completeExceptionally(Futures.cause(failure));
-                });
     }
 
     /**
@@ -156,22 +102,76 @@ public final class ScriptRunner {
                         reply.get(0).equals("sent") ? null : TimeSource.system().nanos());
     }
 
-    private void acceptReply(
-            CompletableFuture<List<String>> answer, Script script, String request, List<String> reply) {
-        List<String> parts = reply.size() == 1 ? List.of(reply.get(0).split(" ")) : reply;
-        int last = parts.size() - 1;
-        String[] lines = last < 1 ? new String[0] : parts.get(last).split("\n");
-        if (lines.length > 0 && lines[0].equals(request)) {
-            answer.complete(parts.subList(0, last));
-            for (int i = 1; i < lines.length; i++) send(lines[i]);
-            return;
+    /** One run of a script, under a number of its own. */
+    private final class Request {
+
+        private final Script script;
+        private final List<String> keys;
+        private final String number = Long.toString(REQUESTS.incrementAndGet(), Character.MAX_RADIX);
+        private final List<String> numbered;
+        private final CompletableFuture<List<String>> answer = new CompletableFuture<>();
+
+        Request(Script script, List<String> keys, List<String> args) {
+            this.script = script;
+            this.keys = keys;
+            numbered = new ArrayList<>(args.size() + 1);
+            numbered.addAll(args);
+            numbered.add(number);
         }
-        try {
-            // Every later reply on this connection would be shifted, too.
-            transport.reset();
-        } finally {
-            answer.completeExceptionally(new OutcomeUnknownException(
-                    "the reply to " + script + " belongs to another request; the connection was dropped", null));
+
+        void sendDigest() {
+            transport.evalsha(script, keys, numbered).whenComplete((reply, failure) -> {
+                if (failure == null) accept(reply);
+                else if (Futures.cause(failure) instanceof ScriptMissingException) sendText();
+                else failed(Futures.cause(failure));
+            });
+        }
+
+        private void sendText() {
+            Futures.ask(() -> transport.eval(script, keys, numbered)).whenComplete((reply, failure) -> {
+                if (failure == null) accept(reply);
+                else failed(Futures.cause(failure));
+            });
+        }
+
+        /**
+         * After two kinds of refusal the script is sent once more, without its first line:
+         *
+         * <ul>
+         *   <li>The server does not know such a line: it was replaced by an older one.
+         *   <li>The script only reads, and the server refuses writes, and so each script with a first line. It is not sent in
+         *       that form at first, because a server that has become a replica must refuse it: its data may be long out of
+         *       date.
+         * </ul>
+         */
+        private void failed(Throwable cause) {
+            if (ServerErrors.isOfUnknownFirstLine(cause) || script.isReadOnly() && ServerErrors.isWriteRefusal(cause)) {
+                List<String> args = numbered.subList(0, numbered.size() - 1);
+                Futures.forward(Futures.ask(() -> run(script.withoutShebangLine(), keys, args)), answer);
+            } else {
+                answer.completeExceptionally(cause);
+            }
+        }
+
+        /** The last element of a reply is the request's number. Further lines of it are messages to {@link #send}. */
+        private void accept(List<String> reply) {
+            List<String> parts = reply.size() == 1 ? List.of(reply.get(0).split(" ")) : reply;
+            int last = parts.size() - 1;
+            String[] lines = last < 1 ? new String[0] : parts.get(last).split("\n");
+            if (lines.length > 0 && lines[0].equals(number)) {
+                answer.complete(parts.subList(0, last));
+                for (int i = 1; i < lines.length; i++) send(lines[i]);
+                return;
+            }
+            try {
+                // Every later reply on this connection would be shifted, too.
+                transport.reset();
+            } catch (RuntimeException notDropped) {
+                // The next reply shows the shift again.
+            } finally {
+                answer.completeExceptionally(new OutcomeUnknownException(
+                        "the reply to " + script + " belongs to another request; the connection was dropped", null));
+            }
         }
     }
 }

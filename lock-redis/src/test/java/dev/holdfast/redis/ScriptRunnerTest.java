@@ -58,6 +58,15 @@ class ScriptRunnerTest {
     }
 
     @Test
+    void aTransportThatThrowsAtTheTextLeavesNobodyWaiting() {
+        transport.missing = 1;
+        transport.answer = args -> {
+            throw new IllegalStateException("a wrapper of the application");
+        };
+        assertThat(runner.run(script, List.of("key"), List.of("a"))).isCompletedExceptionally();
+    }
+
+    @Test
     void aScriptThatIsMissingTwiceIsAnError() {
         transport.missing = 2;
         assertThatThrownBy(() -> run("a")).hasRootCauseInstanceOf(ScriptMissingException.class);

@@ -163,7 +163,7 @@ final class LockBatches {
                 return;
             }
             LockBatches renewing = renewing(store, LockScripts.RENEW_ALL, KeyLayout.LOCK::heldKeys, bySlot);
-            for (int i = 0; i < answers.size(); i++) pass(renewing.add(operations.get(i)), answers.get(i));
+            for (int i = 0; i < answers.size(); i++) Futures.forward(renewing.add(operations.get(i)), answers.get(i));
             renewing.send();
         }
 
@@ -207,14 +207,7 @@ final class LockBatches {
         }
 
         private void sendAlone(int i) {
-            pass(single.apply(operations.get(i)), answers.get(i));
-        }
-
-        private static void pass(CompletionStage<Boolean> from, CompletableFuture<Boolean> to) {
-            from.whenComplete((held, failure) -> {
-                if (failure == null) to.complete(held);
-                else to.completeExceptionally(Futures.cause(failure));
-            });
+            Futures.forward(single.apply(operations.get(i)), answers.get(i));
         }
     }
 }

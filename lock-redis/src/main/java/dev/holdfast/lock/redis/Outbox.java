@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: one thread at a time has the {@link Turn} to send. There is no mutex, because client libraries complete commands under
  * locks of their own.
  *
- * <p>Failure cases: a step that fails within a shared command is sent again alone, and gets its own error. So are all steps if the
- * server refuses the whole command. Later scripts may overtake these, so no command is shared before the server has accepted a
+ * <p>Failure cases: a step that fails within a shared command is sent again alone, and gets its own error. If the server refuses the
+ * whole command, each step is sent again alone. Later scripts may overtake these, so no command is shared before the server has accepted a
  * {@linkplain #rehearse rehearsal}. If the writing thread is blocked or has ended, a timer sends in its place, so that the timeouts of
  * the transport apply.
  */

@@ -2,7 +2,7 @@ package dev.holdfast.redis.cluster;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.ConnectionStatus;
-import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Copies;
 import dev.holdfast.lock.spi.Subscription;
@@ -18,6 +18,7 @@ import dev.holdfast.redis.connection.Connector;
 import dev.holdfast.redis.connection.Endpoint;
 import dev.holdfast.redis.connection.Redirection;
 import dev.holdfast.redis.connection.ReplicationWaits;
+import dev.holdfast.redis.connection.ServerTransport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,7 +128,7 @@ public final class ClusterTransport implements RedisTransport {
 
     @Override
     public Subscription subscribe(String channel, Consumer<String> messages, Runnable resumed) {
-        if (closed.get()) throw closedException();
+        if (closed.get()) throw ServerTransport.closedFailure();
         return subscriptions.add(channel, messages, resumed);
     }
 
@@ -169,17 +170,6 @@ public final class ClusterTransport implements RedisTransport {
         refresher.refreshSoon();
     }
 
-    private static BackendUnavailableException closedException() {
-        return BackendUnavailableException.permanentFailure("this transport is closed", null);
-    }
-
-    static void forward(CompletionStage<List<String>> from, CompletableFuture<List<String>> to) {
-        from.whenComplete((reply, failure) -> {
-            if (failure == null) to.complete(reply);
-            else to.completeExceptionally(Futures.cause(failure));
-        });
-    }
-
     /** A command, sent to whichever node it is routed to. */
     private interface NodeOperation<T> {
 
@@ -206,7 +196,7 @@ public final class ClusterTransport implements RedisTransport {
 
         CompletionStage<T> send() {
             Node node = slot < 0 ? nodes.any() : nodes.ownerOf(slot);
-            if (closed.get()) reply.completeExceptionally(closedException());
+            if (closed.get()) reply.completeExceptionally(ServerTransport.closedFailure());
             else if (node == null) fail(BackendUnavailableException.transientFailure("no node has slot " + slot, null));
             else sendTo(node, false);
             return reply;
@@ -224,7 +214,7 @@ public final class ClusterTransport implements RedisTransport {
 
         private void follow(Node from, Redirection redirection) {
             if (!redirection.asks()) refreshTopology();
-            if (closed.get()) reply.completeExceptionally(closedException());
+            if (closed.get()) reply.completeExceptionally(ServerTransport.closedFailure());
             else if (++redirections > MAX_REDIRECTIONS || time.nanos() - startedNanos > timeout.toNanos()) {
                 reply.completeExceptionally(BackendUnavailableException.transientFailure(
                         "redirected " + redirections + " times: " + redirection.getMessage(), redirection));
@@ -236,8 +226,7 @@ public final class ClusterTransport implements RedisTransport {
         }
 
         private void fail(Throwable cause) {
-            boolean mayPass = cause instanceof BackendUnavailableException refusal && refusal.isTransient();
-            if (mayPass || cause instanceof OutcomeUnknownException) refreshTopology();
+            if (Failures.isTransient(cause)) refreshTopology();
             reply.completeExceptionally(cause);
         }
     }

@@ -61,7 +61,7 @@ final class LazyConnection {
         connection.whenComplete((opened, failure) -> {
             if (!settled.compareAndSet(false, true)) return;
             timer.close();
-            if (failure == null) ClusterTransport.forward(command.apply(opened), reply);
+            if (failure == null) Futures.forward(command.apply(opened), reply);
             else reply.completeExceptionally(failure);
         });
         return reply;

@@ -84,7 +84,7 @@ final class Node implements CommandConnection {
             // The timer's single thread writes all such pairs, so none is interrupted by another.
             time.schedule(0, () -> {
                 opened.command(List.of("ASKING"));
-                ClusterTransport.forward(opened.run(command, script, keys, args), reply);
+                Futures.forward(opened.run(command, script, keys, args), reply);
             });
             return reply;
         });

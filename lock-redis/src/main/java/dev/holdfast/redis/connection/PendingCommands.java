@@ -88,7 +88,7 @@ public final class PendingCommands {
     public CompletionStage<List<String>> notSent(boolean closed) {
         return CompletableFuture.failedFuture(
                 closed
-                        ? BackendUnavailableException.permanentFailure("this transport is closed", null)
+                        ? ServerTransport.closedFailure()
                         : BackendUnavailableException.transientFailure(
                                 "not sent to Redis: there is no connection at the moment" + replicaHint(), null));
     }

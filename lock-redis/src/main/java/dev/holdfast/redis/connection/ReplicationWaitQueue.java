@@ -1,6 +1,5 @@
 package dev.holdfast.redis.connection;
 
-import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Copies;
@@ -169,15 +168,12 @@ final class ReplicationWaitQueue {
         mutex.lock();
         try {
             if (connection != null || !create) return connection;
-            if (closed) return CompletableFuture.failedFuture(closedException());
+            if (closed) return CompletableFuture.failedFuture(ServerTransport.closedFailure());
             connection = opening = new CompletableFuture<>();
         } finally {
             mutex.unlock();
         }
-        connect.get().thenCompose(this::chooseNumber).whenComplete((opened, failure) -> {
-            if (failure == null) opening.complete(opened);
-            else opening.completeExceptionally(Futures.cause(failure));
-        });
+        Futures.forward(connect.get().thenCompose(this::chooseNumber), opening);
         return opening;
     }
 
@@ -199,9 +195,5 @@ final class ReplicationWaitQueue {
         } finally {
             mutex.unlock();
         }
-    }
-
-    private static BackendUnavailableException closedException() {
-        return BackendUnavailableException.permanentFailure("this transport is closed", null);
     }
 }

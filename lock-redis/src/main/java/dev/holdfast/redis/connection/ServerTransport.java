@@ -1,5 +1,6 @@
 package dev.holdfast.redis.connection;
 
+import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.ConnectionStatus;
 import dev.holdfast.lock.internal.Gaps;
 import dev.holdfast.lock.spi.Copies;
@@ -42,6 +43,11 @@ public final class ServerTransport implements RedisTransport {
         this.role = new RoleCheck(connection, TimeSource.system());
         this.replicationWaits = new ReplicationWaits(connection::openAnother);
         connection.whenReopened(this::reopened);
+    }
+
+    /** What any transport fails with after it was closed. */
+    public static BackendUnavailableException closedFailure() {
+        return BackendUnavailableException.permanentFailure("this transport is closed", null);
     }
 
     /** The server may have been replaced by one of another version. */

@@ -1,6 +1,5 @@
 package dev.holdfast.redis.connection;
 
-import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.spi.Subscription;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
@@ -69,7 +68,7 @@ public final class Subscriptions implements PubSubConnection {
     private Channels channels(ConnectAttempt attempt) {
         openLock.lock();
         try {
-            if (closed) throw BackendUnavailableException.permanentFailure("this transport is closed", null);
+            if (closed) throw ServerTransport.closedFailure();
             Channels known = channels;
             if (known == null) channels = known = open.apply(attempt);
             return known;

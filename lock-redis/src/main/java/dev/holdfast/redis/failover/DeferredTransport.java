@@ -12,6 +12,7 @@ import dev.holdfast.redis.ServerTraits;
 import dev.holdfast.redis.Waited;
 import dev.holdfast.redis.connection.MovableSubscriptions;
 import dev.holdfast.redis.connection.PubSubConnection;
+import dev.holdfast.redis.connection.ServerTransport;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
@@ -145,7 +146,7 @@ public final class DeferredTransport implements RedisTransport {
     }
 
     private BackendUnavailableException notConnectedException() {
-        if (closed) return BackendUnavailableException.permanentFailure("this transport is closed", null);
+        if (closed) return ServerTransport.closedFailure();
         String message = "not connected yet: " + lastFailure.getMessage();
         return lastFailure.isTransient()
                 ? BackendUnavailableException.transientFailure(message, null)

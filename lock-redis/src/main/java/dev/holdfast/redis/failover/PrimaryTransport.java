@@ -2,9 +2,9 @@ package dev.holdfast.redis.failover;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.ConnectionStatus;
-import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.CallbackExecutors;
+import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.Gaps;
 import dev.holdfast.lock.spi.Copies;
@@ -21,6 +21,7 @@ import dev.holdfast.redis.connection.Connector;
 import dev.holdfast.redis.connection.MovableSubscriptions;
 import dev.holdfast.redis.connection.RoleCheck;
 import dev.holdfast.redis.connection.ServerProbe;
+import dev.holdfast.redis.connection.ServerTransport;
 import dev.holdfast.redis.failover.PrimaryResolver.PrimaryStatus;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -146,7 +147,7 @@ public final class PrimaryTransport implements RedisTransport {
     private <T> CompletionStage<T> noPrimary() {
         return CompletableFuture.failedFuture(
                 closed
-                        ? BackendUnavailableException.permanentFailure("this transport is closed", null)
+                        ? ServerTransport.closedFailure()
                         : BackendUnavailableException.transientFailure(
                                 "there is no primary at the moment", lastFailure));
     }
@@ -160,11 +161,7 @@ public final class PrimaryTransport implements RedisTransport {
 
     private void onCommandFailure(PrimaryConnection server, Throwable failure) {
         if (String.valueOf(failure.getMessage()).contains("READONLY")) abandon(server, failure);
-        if (failure instanceof BackendUnavailableException refusal) {
-            if (refusal.isTransient()) resolveSoon();
-        } else if (failure instanceof OutcomeUnknownException) {
-            resolveSoon();
-        }
+        if (Failures.isTransient(failure)) resolveSoon();
     }
 
     @Override
@@ -173,7 +170,7 @@ public final class PrimaryTransport implements RedisTransport {
             PrimaryConnection server = serving;
             if (server != null) return server.pubSub();
             throw closed
-                    ? BackendUnavailableException.permanentFailure("this transport is closed", null)
+                    ? ServerTransport.closedFailure()
                     : BackendUnavailableException.transientFailure(
                             "cannot subscribe: there is no primary at the moment", lastFailure);
         });

@@ -138,14 +138,7 @@ public final class Sentinels implements PrimaryResolver {
             if (existing != null) return existing;
             CompletableFuture<CommandConnection> created = new CompletableFuture<>();
             if (!open.compareAndSet(null, created)) return connection();
-            try {
-                connector.get().whenComplete((connection, failure) -> {
-                    if (failure == null) created.complete(connection);
-                    else created.completeExceptionally(Futures.cause(failure));
-                });
-            } catch (RuntimeException e) {
-                created.completeExceptionally(e);
-            }
+            Futures.forward(Futures.ask(connector), created);
             return created;
         }
 

@@ -29,7 +29,7 @@ final class LettuceConnection implements CommandConnection {
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile Runnable whenReopened = () -> {};
 
-    /** Lettuce does not say which one serves a connection. It is the one that delivers the replies. */
+    /** The connection's event loop, learned from the first reply: Lettuce does not name it. */
     private volatile @Nullable Executor eventLoop;
 
     /**

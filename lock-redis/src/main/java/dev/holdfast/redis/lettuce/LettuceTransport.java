@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * In a cluster the transport follows the slots: a command that a node reports as not executed is sent once more, to
  * the node that it names.
  *
- * <p>All Sentinels of a {@code redis-sentinel} URI are asked about once a second for the primary, and the newest
+ * <p>All Sentinels of a {@code redis-sentinel} URI are asked twice a second for the primary, and the newest
  * configuration is followed: the transport changes to a new primary as soon as one Sentinel reports it, even if the
  * old one still answers.
  *

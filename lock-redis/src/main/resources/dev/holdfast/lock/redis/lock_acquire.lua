@@ -7,7 +7,7 @@
 -- KEYS[4]  asked    see lock_grant.lua
 -- ARGV[1]  owner    the id that asks
 -- ARGV[2]  lease    in ms
--- ARGV[3]  queue    '0' not to queue when busy, else for how many microseconds the owner's callers have waited already, and 1
+-- ARGV[3]  queue    '0' not to queue when busy, else for how many microseconds the owner's callers have waited already, plus 1
 -- ARGV[4]  request  number to give back
 --
 -- returns  {1, grant, request}          owner holds the lock for the full lease
@@ -23,8 +23,8 @@
 -- LOCK', WAITS '0' for one that did not ask to queue. That one is queued all the same, because the lock may be free at once;
 -- but not if others wait, who come first.
 
--- The common cases, before the functions that hand a lock on: those are not even made then. First, the lock is free. The number
--- comes first: where that fails (no memory, no permission), nobody holds the lock.
+-- The common cases stand first, so that they return before the functions that hand a lock on are created.
+-- The lock is free. The number is drawn first: where that fails (no memory, no permission), nobody holds the lock.
 if redis.call('EXISTS', KEYS[1], KEYS[3]) == 0 then
   local grant = mint()
   redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2])
