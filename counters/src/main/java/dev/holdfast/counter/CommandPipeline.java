@@ -68,7 +68,10 @@ final class CommandPipeline {
 
     private @Nullable Call<?> queue;
 
-    /** When the last answer came. A call that was made later has waited for nobody but this process, if that stood still. */
+    /**
+     * When the last answer came. Later calls do not expire unless a command has failed: if they are old, this process stood
+     * still.
+     */
     private long answeredAt;
 
     /**

@@ -9,6 +9,7 @@ import dev.holdfast.counter.UnexpectedValueException;
 import dev.holdfast.counter.spi.IdStore;
 import dev.holdfast.counter.spi.IdStore.Mode;
 import dev.holdfast.counter.spi.Steps;
+import dev.holdfast.lock.internal.Futures;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
@@ -122,10 +123,7 @@ final class StrictIds implements IdSequence {
         try {
             while (!queued.isEmpty()) {
                 CompletableFuture<Long> caller = queued.remove();
-                nextNumber().whenComplete((id, failure) -> {
-                    if (failure == null) caller.complete(id);
-                    else caller.completeExceptionally(Steps.cause(failure));
-                });
+                Futures.forward(nextNumber(), caller);
             }
             strict = true;
         } finally {

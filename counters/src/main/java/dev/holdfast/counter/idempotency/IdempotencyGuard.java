@@ -8,6 +8,7 @@ import dev.holdfast.counter.spi.ClaimStore.Reply;
 import dev.holdfast.counter.spi.Payload;
 import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.internal.Blocking;
+import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Check;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -261,12 +262,10 @@ public final class IdempotencyGuard<R> {
             completeWithout(claim, e).thenRun(() -> outcome.completeExceptionally(e));
             return;
         }
-        context.steps
-                .async(claim.complete(text), others -> others.isPresent() ? decoded(others.get()) : result)
-                .whenComplete((kept, e) -> {
-                    if (e == null) outcome.complete(kept);
-                    else outcome.completeExceptionally(Steps.cause(e));
-                });
+        Futures.forward(
+                context.steps.async(
+                        claim.complete(text), others -> others.isPresent() ? decoded(others.get()) : result),
+                outcome);
     }
 
     /**

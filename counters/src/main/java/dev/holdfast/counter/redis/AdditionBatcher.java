@@ -1,6 +1,8 @@
 package dev.holdfast.counter.redis;
 
 import dev.holdfast.counter.spi.Answer;
+import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.Script;
@@ -15,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * Sends additions that leave a counter's expiry as it is, and need no session. Each is an {@code INCRBY} of its own, sent at
+ * Sends additions that leave a counter's expiry as it is, and need no session. Each is a command of its own, sent at
  * once, until many commands are under way: then the next ones would only wait behind them, and additions to different
  * counters are sent together.
  *
@@ -24,8 +26,7 @@ import java.util.function.Supplier;
  */
 final class AdditionBatcher {
 
-    private static final Script ADD = Script.load(AdditionBatcher.class, "counter_plain.lua", "counter_add.lua")
-            .orCommand("INCRBY", 1);
+    private static final Script ADD = Verb.PLAIN_ADD.orCommand("INCRBY", 1);
     private static final Script ADD_EACH = Script.load(AdditionBatcher.class, "counter_add_each.lua");
 
     /** So many commands are under way before additions are put together: more than there usually are blocked threads. */
@@ -49,14 +50,20 @@ final class AdditionBatcher {
     CompletionStage<Answer> add(String name, long number) {
         String key = Keys.of(name, "count");
         String delta = Long.toString(number);
-        // The keys of a cluster's script have to be in one slot.
-        if (waiting.isEmpty() && underWay.get() < ALONE || transport.server().cluster())
-            return counted(() -> alone(key, delta));
+        if (waiting.isEmpty() && underWay.get() < ALONE || !mayShare(number)) return counted(() -> alone(key, delta));
         Addition addition = new Addition(key, delta, new CompletableFuture<>());
         waiting.add(addition);
         // The last answer may have arrived before the addition was in the queue.
         sendWaiting();
         return addition.answer;
+    }
+
+    /**
+     * The keys of a cluster's script have to be in one slot. And the shared script must not fail half-way, because its additions
+     * are sent again then: it undoes one by its negative, which 0 and the smallest number do not have.
+     */
+    private boolean mayShare(long number) {
+        return number != -number && !transport.server().cluster();
     }
 
     private CompletionStage<Answer> alone(String key, String delta) {
@@ -68,7 +75,7 @@ final class AdditionBatcher {
 
     private <T> CompletionStage<T> counted(Supplier<CompletionStage<T>> command) {
         underWay.incrementAndGet();
-        CompletionStage<T> answer = command.get();
+        CompletionStage<T> answer = Futures.ask(command);
         answer.whenComplete((value, failure) -> {
             underWay.decrementAndGet();
             if (!waiting.isEmpty()) sendWaiting();
@@ -93,19 +100,17 @@ final class AdditionBatcher {
         List<String> keys = batch.stream().map(Addition::key).toList();
         List<String> deltas = batch.stream().map(Addition::delta).toList();
         counted(() -> runner.run(ADD_EACH, keys, deltas)).whenComplete((sums, failure) -> {
+            // A refusal may concern one key only.
+            boolean refused = failure != null
+                    && Futures.cause(failure) instanceof BackendUnavailableException refusal
+                    && !refusal.isTransient();
             for (int i = 0; i < batch.size(); i++) {
                 Addition each = batch.get(i);
-                if (failure != null) each.answer.completeExceptionally(failure);
-                else if (sums.get(i).equals("-")) pass(alone(each.key, each.delta), each.answer);
+                if (failure != null && !refused) each.answer.completeExceptionally(failure);
+                else if (refused || sums.get(i).equals("-"))
+                    Futures.forward(Futures.ask(() -> alone(each.key, each.delta)), each.answer);
                 else each.answer.complete(new Answer.Done(Long.parseLong(sums.get(i)), true));
             }
-        });
-    }
-
-    private static void pass(CompletionStage<Answer> from, CompletableFuture<Answer> to) {
-        from.whenComplete((answer, failure) -> {
-            if (failure == null) to.complete(answer);
-            else to.completeExceptionally(failure);
         });
     }
 }

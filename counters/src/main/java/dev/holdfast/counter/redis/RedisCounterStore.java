@@ -72,7 +72,7 @@ public final class RedisCounterStore implements CounterStore {
         if (ticket == null
                 && request.expiry().isZero()
                 && request.operation() instanceof Operation.Add add
-                && add.equals(Operation.Add.of(add.delta()))) return additions.add(request.name(), add.delta());
+                && Verb.isSingle(add)) return additions.add(request.name(), add.delta());
         Verb verb = Verb.of(request.operation());
         List<String> args = new ArrayList<>(6);
         args.add(millis(request.expiry()));

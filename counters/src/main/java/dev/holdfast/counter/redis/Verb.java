@@ -22,6 +22,7 @@ record Verb(Scripts scripts, boolean bounded, List<String> operands) {
     private static final Scripts RESET = Scripts.of("counter_reset.lua").allowOom();
     private static final Scripts ADD = Scripts.of("counter_add.lua");
 
+    static final Script PLAIN_ADD = ADD.plain;
     static final Script INITIALIZE = Scripts.of("counter_initialize.lua").plain;
     static final Script SECURE =
             Script.load(Verb.class, "counter_secure.lua").allowOom().asUpkeep();
@@ -68,9 +69,13 @@ record Verb(Scripts scripts, boolean bounded, List<String> operands) {
         return verb(RESET);
     }
 
-    /** If all deltas have the same sign, the sum itself is the extreme value, and one addition is enough. */
+    /** Whether one addition is enough. It is if the sum itself is the extreme value, as when all deltas have the same sign. */
+    static boolean isSingle(Operation.Add add) {
+        return add.equals(Operation.Add.of(add.delta()));
+    }
+
     private static Verb add(Operation.Add add) {
-        return add.equals(Operation.Add.of(add.delta()))
+        return isSingle(add)
                 ? verb(ADD, add.delta())
                 : verb(ADD_RUN, add.highest(), add.lowest() - add.highest(), add.delta() - add.lowest());
     }

@@ -80,7 +80,7 @@ public interface ClaimStore {
     CompletionStage<Reply> look(String key);
 
     /**
-     * Deletes a result. Returns {@link Mine} if it was deleted, {@link Free} if there is none with that token.
+     * Deletes a result. The reply is {@link Mine} if it was deleted, and {@link Free} if no result has that token.
      *
      * @param key the idempotency key
      * @param token of the claim that produced the result

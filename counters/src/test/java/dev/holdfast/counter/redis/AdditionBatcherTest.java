@@ -1,0 +1,80 @@
+package dev.holdfast.counter.redis;
+
+import static dev.holdfast.redis.testing.Stages.failure;
+import static dev.holdfast.redis.testing.Stages.join;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.holdfast.counter.spi.Answer;
+import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.redis.RedisTransport;
+import dev.holdfast.redis.ScriptRunner;
+import dev.holdfast.redis.testing.ClientLibrary;
+import dev.holdfast.redis.testing.RecordingTransport;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Additions to different counters that share a command, because many commands are under way. */
+class AdditionBatcherTest extends ThroughAProxy {
+
+    /** More than are sent alone. */
+    private static final int MANY = 80;
+
+    private RecordingTransport connect(String uri) {
+        return new RecordingTransport(closing(ClientLibrary.chosen().connect(uri, Duration.ofSeconds(30))));
+    }
+
+    private static AdditionBatcher over(RedisTransport transport) {
+        return new AdditionBatcher(transport, new ScriptRunner(transport));
+    }
+
+    @Test
+    void aForbiddenCounterFailsNoOther() {
+        server.command("ACL", "SETUSER", "clerk", "on", ">secret", "~holdfast:{own*", "&*", "+@all");
+        RecordingTransport transport = connect(proxy.uri().replace("//", "//clerk:secret@"));
+        AdditionBatcher additions = over(transport);
+        proxy.holdReplies();
+        List<CompletionStage<Answer>> own = IntStream.range(0, MANY)
+                .mapToObj(i -> additions.add("own" + i, 1))
+                .toList();
+        CompletionStage<Answer> forbidden = additions.add("foreign", 1);
+        proxy.pass();
+        assertThat(failure(forbidden)).isInstanceOf(BackendUnavailableException.class);
+        assertThat(own).allSatisfy(each -> assertThat(join(each)).isEqualTo(new Answer.Done(1, true)));
+        assertThat(transport.sent()).anyMatch(sent -> sent.keys().size() > 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, Long.MIN_VALUE})
+    void anAdditionThatCannotBeUndoneMakesNoOtherCountTwice(long delta) {
+        server.command("ACL", "SETUSER", "clerk", "on", ">secret", "~*", "&*", "+@all", "-get");
+        server.command("SET", "holdfast:{large}:count", Long.toString(1L << 60));
+        AdditionBatcher additions = over(connect(proxy.uri().replace("//", "//clerk:secret@")));
+        proxy.holdReplies();
+        List<CompletionStage<Answer>> own = IntStream.range(0, MANY)
+                .mapToObj(i -> additions.add("own" + i, 1))
+                .toList();
+        additions.add("large", delta);
+        proxy.pass();
+        assertThat(own).allSatisfy(each -> assertThat(join(each)).isEqualTo(new Answer.Done(1, true)));
+    }
+
+    @Test
+    void aTransportThatThrewKeepsNoLaterAdditionWaiting() {
+        AtomicBoolean broken = new AtomicBoolean(true);
+        AdditionBatcher additions = over(connect(server.uri()).telling(script -> {
+            if (broken.get()) throw new IllegalStateException("a wrapper of the application");
+        }));
+        for (int i = 0; i < MANY; i++) {
+            assertThat(Futures.ask(() -> additions.add("hits", 1))).isCompletedExceptionally();
+        }
+        broken.set(false);
+        assertThat(join(additions.add("hits", 1))).isEqualTo(new Answer.Done(1, true));
+    }
+}
