@@ -1,6 +1,7 @@
 package dev.holdfast.redis.testing;
 
 import dev.holdfast.redis.RedisTransport;
+import dev.holdfast.redis.jedis.JedisTransport;
 import dev.holdfast.redis.lettuce.LettuceTransport;
 import dev.holdfast.redis.redisson.RedissonTransport;
 import dev.holdfast.redis.testing.ClientLibrary.Application;
@@ -57,6 +58,7 @@ public final class SentinelServers extends Sentinels<RedisServer> {
     public RedisTransport connect() {
         List<String> addresses = sentinels().stream().map(RedisServer::uri).toList();
         if (ClientLibrary.chosen() == ClientLibrary.LETTUCE) return LettuceTransport.connect(uri());
+        if (ClientLibrary.chosen() == ClientLibrary.JEDIS) return JedisTransport.connect(uri());
         RedissonClient client = Redisson.create(config(addresses));
         try {
             return new Closing(RedissonTransport.of(client), new Application() {
