@@ -7,6 +7,7 @@ import dev.holdfast.bench.trial.Growth;
 import dev.holdfast.bench.trial.RoundPlan;
 import dev.holdfast.bench.trial.Work;
 import dev.holdfast.bench.trial.Works;
+import dev.holdfast.redis.connection.ServerUri;
 import io.lettuce.core.RedisConnectionException;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -185,7 +186,7 @@ public final class Bench implements Callable<Integer> {
                     + String.join(", ", names().toList()));
         }
         Figures figures;
-        try (Session session = new Session(redis, plan, Duration.ofMinutes(limit), profile, out)) {
+        try (Session session = new Session(server(), plan, Duration.ofMinutes(limit), profile, out)) {
             figures = session.run(works, curves, command());
         }
         if (page != null || !quick && only.isEmpty()) Pages.write(figures, page == null ? PAGE : page);
@@ -200,19 +201,35 @@ public final class Bench implements Callable<Integer> {
         }
     }
 
-    /** As it was typed, without passwords: it becomes part of the report. */
-    private String command() {
-        List<String> words = new ArrayList<>(List.of("./demo bench"));
-        for (String word : spec.commandLine().getParseResult().originalArgs()) {
-            words.add(word.replaceAll("//[^/]*@", "//***@"));
+    /** The given server in the form that all contenders accept; null if none is given. */
+    private @Nullable String server() {
+        if (redis == null) return null;
+        ServerUri given;
+        try {
+            given = ServerUri.parse(redis);
+        } catch (IllegalArgumentException noAddress) {
+            throw bad("--redis: " + noAddress.getMessage());
         }
-        return String.join(" ", words);
+        if (given.hosts().size() != 1 || given.primary() != null) throw bad("--redis must name one server by its host");
+        if (given.tls() && usedDelays().stream().anyMatch(delay -> delay > 0))
+            throw bad("latency cannot be added to a server with TLS: say --delay 0");
+        return given.plainServer().map(given::at).orElse(redis);
+    }
+
+    /** As it was typed, but without the server: it becomes part of the report. */
+    private String command() {
+        String typed = String.join(" ", spec.commandLine().getParseResult().originalArgs());
+        return ("./demo bench " + (redis == null ? typed : typed.replace(redis, "URI"))).strip();
+    }
+
+    private List<Double> usedDelays() {
+        if (!delays.isEmpty()) return delays;
+        return quick || !only.isEmpty() ? List.of(0.0) : List.of(0.0, 0.5, 2.0);
     }
 
     private List<Work> works() {
-        List<Double> usual = quick || !only.isEmpty() ? List.of(0.0) : List.of(0.0, 0.5, 2.0);
         List<Work> works = new ArrayList<>();
-        for (double delay : delays.isEmpty() ? usual : delays) {
+        for (double delay : usedDelays()) {
             if (!(delay >= 0 && delay <= 1_000)) throw bad("--delay must be from 0 to 1000 ms, not " + delay);
             works.addAll(delay == 0 ? Works.all() : Works.delayed(delay));
         }

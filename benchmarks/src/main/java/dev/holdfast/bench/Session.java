@@ -15,9 +15,10 @@ import dev.holdfast.bench.trial.Trial;
 import dev.holdfast.bench.trial.TrialContext;
 import dev.holdfast.bench.trial.Work;
 import dev.holdfast.bench.trial.Work.Contender;
+import dev.holdfast.redis.connection.Address;
+import dev.holdfast.redis.connection.ServerUri;
 import dev.holdfast.rig.DelayProxy;
 import dev.holdfast.rig.LocalRedis;
-import io.lettuce.core.RedisURI;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
@@ -103,12 +104,12 @@ final class Session implements AutoCloseable {
 
     /** Opens a proxy that adds this latency, and returns its address. */
     private String delayed(double millis) {
-        RedisURI server = RedisURI.create(uri);
+        ServerUri given = ServerUri.parse(uri);
+        Address server = given.plainServer().orElseThrow();
         DelayProxy proxy = new DelayProxy(
-                new InetSocketAddress(server.getHost(), server.getPort()), Duration.ofNanos((long) (millis * 1e6)));
+                new InetSocketAddress(server.host(), server.port()), Duration.ofNanos((long) (millis * 1e6)));
         proxies.add(proxy);
-        // With the same credentials and database.
-        String route = uri.replaceFirst("(?<credentials>//([^/]*@)?)[^/?]*", "${credentials}127.0.0.1:" + proxy.port());
+        String route = given.at(new Address("127.0.0.1", proxy.port()));
         double measured = (Meter.pingMicros(route) - Meter.pingMicros(uri)) / 1e3;
         figures.note(
                 "added latency", Numbers.millis(millis) + " requested, " + Numbers.brief(measured) + " ms measured");

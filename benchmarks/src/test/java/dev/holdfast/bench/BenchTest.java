@@ -2,12 +2,15 @@ package dev.holdfast.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.holdfast.rig.LocalRedis;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class BenchTest {
 
@@ -24,14 +27,27 @@ final class BenchTest {
     @Test
     void aRunWritesItsReport(@TempDir Path directory) throws Exception {
         Path report = directory.resolve("performance.md");
-        int code = run("--quick", "--rounds=1", "--millis=50", "--delay=0,1", "--only=semaphore", "--out=" + report);
+        int code;
+        try (LocalRedis server = LocalRedis.start()) {
+            server.command("ACL", "SETUSER", "bench", "on", ">a@secret", "~*", "&*", "+@all");
+            String redis = "--redis=bench:a@secret@" + server.host() + ":" + server.port();
+            code = run(
+                    "--quick",
+                    "--rounds=1",
+                    "--millis=50",
+                    "--delay=0,1",
+                    "--only=semaphore",
+                    "--out=" + report,
+                    redis);
+        }
         assertThat(code).as(out.toString() + err).isZero();
         assertThat(out.toString()).contains("Holdfast / Redisson, ops/s");
         assertThat(Files.readString(report))
                 .contains("| [Semaphore with 4 permits, 16 threads](performance-details.md#semaphore) | ")
                 .contains("## The same with 1 ms added to each round trip")
                 .contains("Redis 7", "Redisson 4.", "Spring Integration 7.")
-                .contains("`./demo bench --quick --rounds=1");
+                .contains("`./demo bench --quick --rounds=1")
+                .doesNotContain("secret");
         assertThat(Files.readString(directory.resolve("performance-details.md")))
                 .contains("### semaphore+1 ms")
                 .contains("`./demo bench --only semaphore --delay 1`")
@@ -42,11 +58,13 @@ final class BenchTest {
                 .contains("Holdfast");
     }
 
-    @Test
-    void aServerThatIsNotThereIsRefused() {
-        assertThat(run("--quick", "--only=semaphore", "--redis=redis://127.0.0.1:1"))
-                .isEqualTo(2);
-        assertThat(err.toString()).startsWith("bench: ").hasLineCount(1);
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"redis://127.0.0.1:1", "127.0.0.1:1", "redis://:a/secret@127.0.0.1:1", "127.0.0.1:1,127.0.0.1:2"
+            })
+    void aServerThatCannotBeUsedIsRefused(String uri) {
+        assertThat(run("--quick", "--only=semaphore", "--redis=" + uri)).isEqualTo(2);
+        assertThat(err.toString()).startsWith("bench: ").hasLineCount(1).doesNotContain("secret");
     }
 
     @Test

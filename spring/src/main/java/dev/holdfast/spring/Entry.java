@@ -17,15 +17,15 @@ import org.jspecify.annotations.Nullable;
 final class Entry {
 
     private final Demand demand;
-    private final Map<HeldLeases.Key, Hold> holds = new HashMap<>();
+    private final Map<HeldLeases.Key, SharedLease> holds = new HashMap<>();
 
     /** @param outer finds what the calls around this one hold */
-    Entry(Demand demand, Function<HeldLeases.Key, @Nullable Hold> outer) {
+    Entry(Demand demand, Function<HeldLeases.Key, @Nullable SharedLease> outer) {
         this.demand = demand;
         if (!demand.reentrant()) return;
         for (Subject subject : demand.subjects()) {
             HeldLeases.Key key = key(subject);
-            Hold hold = outer.apply(key);
+            SharedLease hold = outer.apply(key);
             if (hold != null && hold.enter(subject)) holds.put(key, hold);
         }
     }
@@ -90,12 +90,12 @@ final class Entry {
      */
     void add(Lease lease) {
         List<Subject> subjects = missingSubjects();
-        Hold hold = new Hold(demand, lease, subjects.size());
+        SharedLease hold = new SharedLease(demand, lease, subjects.size());
         subjects.forEach(subject -> holds.put(key(subject), hold));
         demand.client().began(hold);
     }
 
-    Map<HeldLeases.Key, Hold> holds() {
+    Map<HeldLeases.Key, SharedLease> holds() {
         return holds;
     }
 
@@ -110,7 +110,7 @@ final class Entry {
     CompletableFuture<LeaseLostException> lost() {
         CompletableFuture<LeaseLostException> lost = new CompletableFuture<>();
         WeakReference<CompletableFuture<LeaseLostException>> listener = new WeakReference<>(lost);
-        for (Hold hold : Set.copyOf(holds.values())) {
+        for (SharedLease hold : Set.copyOf(holds.values())) {
             String reason = hold.text() + " was lost: " + hold + " was stopped, because it was not alone any more";
             hold.whenLost().thenAccept(cause -> tell(listener.get(), reason));
         }
@@ -123,11 +123,11 @@ final class Entry {
 
     /** Blocks for the release of what this call acquired, unless others still use it. */
     void leave() {
-        holds.values().forEach(Hold::leave);
+        holds.values().forEach(SharedLease::leave);
     }
 
     /** As {@link #leave}, for threads that must not block. */
     void leaveAsync() {
-        holds.values().forEach(Hold::leaveAsync);
+        holds.values().forEach(SharedLease::leaveAsync);
     }
 }

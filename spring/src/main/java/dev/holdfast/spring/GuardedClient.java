@@ -30,7 +30,7 @@ final class GuardedClient {
     private static final Map<Locks, GuardedClient> ALL = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** Weak: a result that nobody can complete any more must not keep its lease, which would then be renewed for ever. */
-    private final Set<WeakReference<Hold>> running = ConcurrentHashMap.newKeySet();
+    private final Set<WeakReference<SharedLease>> running = ConcurrentHashMap.newKeySet();
 
     private final SemaphoreSizes sizes = new SemaphoreSizes();
     private final LongWaits waits;
@@ -69,26 +69,26 @@ final class GuardedClient {
      *
      * @throws IllegalStateException if the application ends, and no call around this one runs
      */
-    void began(Hold hold) {
+    void began(SharedLease hold) {
         running.add(hold.reference());
         // In this order: either end() sees the hold, or this sees that the application ends.
         if (ending && HeldLeases.all().isEmpty())
             throw new IllegalStateException("this client is closed: the application ends");
     }
 
-    void ended(Hold hold) {
+    void ended(SharedLease hold) {
         running.remove(hold.reference());
         if (ending && closing.get() != null && running().isEmpty()) closeOnAThread();
     }
 
-    List<Hold> running() {
+    List<SharedLease> running() {
         running.removeIf(each -> each.refersTo(null));
         return running.stream().map(WeakReference::get).filter(Objects::nonNull).toList();
     }
 
     /** Tells of the calls that run on although the application ends. */
     void tellRunning() {
-        for (Hold hold : running())
+        for (SharedLease hold : running())
             LOG.log(
                     Level.WARNING,
                     "The application ends, and {0} still runs. It keeps {1} until it ends. If the process or the connection"

@@ -10,21 +10,21 @@ import org.jspecify.annotations.Nullable;
 /** What guarded methods hold on each thread, so that nested calls go on at once instead of waiting for themselves. */
 final class HeldLeases {
 
-    private static final ThreadLocal<@Nullable Map<Key, Hold>> HOLDS = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Map<Key, SharedLease>> HOLDS = new ThreadLocal<>();
 
     private HeldLeases() {}
 
     /** A name of one client: another client may use another server. */
     record Key(GuardedClient client, Subject subject) {}
 
-    static @Nullable Hold find(Key key) {
-        Map<Key, Hold> holds = HOLDS.get();
+    static @Nullable SharedLease find(Key key) {
+        Map<Key, SharedLease> holds = HOLDS.get();
         return holds == null ? null : holds.get(key);
     }
 
     /** All holds of this thread; one of several names counts once for each. */
-    static Collection<Hold> all() {
-        Map<Key, Hold> holds = HOLDS.get();
+    static Collection<SharedLease> all() {
+        Map<Key, SharedLease> holds = HOLDS.get();
         return holds == null ? List.of() : holds.values();
     }
 
@@ -33,15 +33,15 @@ final class HeldLeases {
      *
      * @return what the thread held before, for {@link #leave}
      */
-    static @Nullable Map<Key, Hold> enter(Entry entry) {
-        Map<Key, Hold> outer = HOLDS.get();
-        Map<Key, Hold> inner = outer == null ? new HashMap<>() : new HashMap<>(outer);
+    static @Nullable Map<Key, SharedLease> enter(Entry entry) {
+        Map<Key, SharedLease> outer = HOLDS.get();
+        Map<Key, SharedLease> inner = outer == null ? new HashMap<>() : new HashMap<>(outer);
         inner.putAll(entry.holds());
         HOLDS.set(inner);
         return outer;
     }
 
-    static void leave(@Nullable Map<Key, Hold> outer) {
+    static void leave(@Nullable Map<Key, SharedLease> outer) {
         if (outer == null) HOLDS.remove();
         else HOLDS.set(outer);
     }

@@ -88,7 +88,7 @@ final class LongWaits {
     private void tell(Wait wait, long now) {
         String waits = wait.demand.by() + " on thread " + wait.thread + " has waited for "
                 + Duration.ofNanos(now - wait.since).toSeconds() + " s for " + wait.demand.text();
-        List<Hold> here = wait.demand.client().running().stream()
+        List<SharedLease> here = wait.demand.client().running().stream()
                 .filter(hold -> wait.demand.subjects().stream().anyMatch(hold::isOf))
                 .limit(3)
                 .toList();
@@ -98,7 +98,7 @@ final class LongWaits {
                     "{0}, which is held here by {1}. If that call waits for this one, neither goes on: nested calls share"
                             + " what they hold on one thread only.",
                     waits,
-                    here.stream().map(Hold::toString).collect(Collectors.joining(", ")));
+                    here.stream().map(SharedLease::toString).collect(Collectors.joining(", ")));
             return;
         }
         Subject subject = wait.demand.subjects().get(0);

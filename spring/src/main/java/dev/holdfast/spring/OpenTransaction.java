@@ -78,7 +78,7 @@ final class OpenTransaction {
                 @Override
                 public void beforeCommit(boolean readOnly) {
                     if (readOnly) return;
-                    for (Hold hold : entry.holds().values()) {
+                    for (SharedLease hold : entry.holds().values()) {
                         refuse(hold);
                         if (hold.isOver() && TOLD.add(place)) tell(place, hold);
                     }
@@ -87,7 +87,7 @@ final class OpenTransaction {
         }
     }
 
-    private static void tell(String place, Hold hold) {
+    private static void tell(String place, SharedLease hold) {
         LOG.log(
                 Level.WARNING,
                 "{0} released {1} before the commit of the transaction that was open around it: the next holder may"
@@ -97,7 +97,7 @@ final class OpenTransaction {
     }
 
     /** @throws LeaseLostException if others could hold the lock while the work for this commit was done */
-    static void refuse(Hold hold) {
+    static void refuse(SharedLease hold) {
         if (hold.wasLost() && !hold.mayBeLost())
             throw new LeaseLostException("the transaction is not committed, because " + hold.text()
                     + " was lost meanwhile: " + hold + " was not alone any more");

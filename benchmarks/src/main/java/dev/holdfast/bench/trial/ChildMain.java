@@ -22,11 +22,11 @@ final class ChildMain {
 
     /** What the JVM does with its client of the server at this address. */
     sealed interface Task permits Contention, PingPong {
-        List<Hold> run(Library library, String uri) throws Exception;
+        List<TimedHold> run(Library library, String uri) throws Exception;
     }
 
     /** The holds of a task, with the time that the JVM has spent on the processor and on compiling meanwhile. */
-    record Result(long cpuNanos, long compilingMillis, List<Hold> holds) {}
+    record Result(long cpuNanos, long compilingMillis, List<TimedHold> holds) {}
 
     static ChildJvm start(Subject subject, String uri, String name) throws IOException {
         Path log = ScratchFolder.create("bench").resolve("child.log");
@@ -45,7 +45,7 @@ final class ChildMain {
             Task task = parent.next(Task.class);
             long cpu = Meter.cpuNanos();
             long compiling = Meter.compilingMillis();
-            List<Hold> holds = task.run(library, args[1]);
+            List<TimedHold> holds = task.run(library, args[1]);
             parent.send(new Result(Meter.cpuNanos() - cpu, Meter.compilingMillis() - compiling, holds));
         }
     }

@@ -27,22 +27,22 @@ record Contention(String name, int jvm, int threads, long heldMillis, long milli
     }
 
     @Override
-    public List<Hold> run(Library library, String uri) throws Exception {
+    public List<TimedHold> run(Library library, String uri) throws Exception {
         ExecutorService pool = Executors.newFixedThreadPool(threads);
-        List<Callable<List<Hold>>> all = new ArrayList<>();
+        List<Callable<List<TimedHold>>> all = new ArrayList<>();
         for (int thread = 0; thread < threads; thread++) {
             int number = thread;
             Gate gate = library.lock(separate ? name + "-" + thread : name);
             all.add(() -> hold(gate, number));
         }
-        List<Hold> holds = new ArrayList<>();
-        for (Future<List<Hold>> result : pool.invokeAll(all)) holds.addAll(result.get());
+        List<TimedHold> holds = new ArrayList<>();
+        for (Future<List<TimedHold>> result : pool.invokeAll(all)) holds.addAll(result.get());
         pool.shutdown();
         return holds;
     }
 
-    private List<Hold> hold(Gate gate, int thread) throws Exception {
-        List<Hold> holds = new ArrayList<>();
+    private List<TimedHold> hold(Gate gate, int thread) throws Exception {
+        List<TimedHold> holds = new ArrayList<>();
         long end = System.nanoTime() + millis * 1_000_000;
         for (long requested = System.nanoTime(); requested < end; requested = System.nanoTime()) {
             Gate.Held hold = gate.acquire();
@@ -50,7 +50,7 @@ record Contention(String name, int jvm, int threads, long heldMillis, long milli
             if (heldMillis > 0) waitUntil(acquired + heldMillis * 1_000_000);
             long released = System.nanoTime();
             hold.release();
-            holds.add(new Hold(requested, acquired, released, jvm, thread));
+            holds.add(new TimedHold(requested, acquired, released, jvm, thread));
         }
         return holds;
     }

@@ -55,9 +55,9 @@ public final class JvmTrials {
             Meter.Reading before = context.meter().read();
             List<Result> results = ask(jvms, jvm -> new Contention(name, jvm, threads, heldMillis, time.toMillis()));
             Meter.Reading after = context.meter().read();
-            List<Hold> holds = holds(results);
+            List<TimedHold> holds = holds(results);
             long cpuNanos = results.stream().mapToLong(Result::cpuNanos).sum();
-            return after.costs(before, holds.size(), Hold.sample(holds))
+            return after.costs(before, holds.size(), TimedHold.sample(holds))
                     .with(Metric.CLIENT_CPU, cpuNanos / 1e3 / Math.max(1, holds.size()));
         }
     }
@@ -100,9 +100,9 @@ public final class JvmTrials {
             } finally {
                 jvms.get(0).resume();
             }
-            List<Hold> holds = holds(results(jvms));
+            List<TimedHold> holds = holds(results(jvms));
             // Refuses a round in which two held the lock at the same time.
-            Hold.sample(holds);
+            TimedHold.sample(holds);
             // Waiting for the regular holder does not count.
             long longest = holds.stream()
                     .filter(each -> each.jvm() > 0)
@@ -136,21 +136,22 @@ public final class JvmTrials {
         return results;
     }
 
-    private static List<Hold> holds(List<Result> results) {
+    private static List<TimedHold> holds(List<Result> results) {
         return results.stream().flatMap(result -> result.holds().stream()).toList();
     }
 
     /** The least time that a message takes to the connection of another JVM, reported like a hand-over. */
     public static Trial messageToConnection(Subject subject, TrialContext context) throws Exception {
-        return message(subject, context, Hold::acquired);
+        return message(subject, context, TimedHold::acquired);
     }
 
     /** The same until the thread that waits has the message, as in a hand-over. */
     public static Trial messageToThread(Subject subject, TrialContext context) throws Exception {
-        return message(subject, context, Hold::released);
+        return message(subject, context, TimedHold::released);
     }
 
-    private static Trial message(Subject subject, TrialContext context, ToLongFunction<Hold> end) throws Exception {
+    private static Trial message(Subject subject, TrialContext context, ToLongFunction<TimedHold> end)
+            throws Exception {
         List<ChildJvm> jvms = context.startJvms(subject, 2);
         return new Trial() {
             @Override

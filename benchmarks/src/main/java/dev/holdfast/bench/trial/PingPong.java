@@ -28,15 +28,15 @@ record PingPong(String mine, String theirs, boolean begins, long millis) impleme
     private static final long CONNECT_SECONDS = 60;
 
     @Override
-    public List<Hold> run(Library library, String uri) throws Exception {
-        BlockingQueue<Hold> trips = new LinkedBlockingQueue<>();
+    public List<TimedHold> run(Library library, String uri) throws Exception {
+        BlockingQueue<TimedHold> trips = new LinkedBlockingQueue<>();
         try (RedisClient client = RedisClient.create(uri)) {
             StatefulRedisPubSubConnection<String, String> subscription = client.connectPubSub();
             subscription.addListener(new RedisPubSubAdapter<>() {
                 @Override
                 public void message(String channel, String published) {
                     long received = System.nanoTime();
-                    trips.add(new Hold(Long.parseLong(published), received, received, 0, 0));
+                    trips.add(new TimedHold(Long.parseLong(published), received, received, 0, 0));
                 }
             });
             subscription.sync().subscribe(mine);
@@ -44,15 +44,15 @@ record PingPong(String mine, String theirs, boolean begins, long millis) impleme
         }
     }
 
-    private List<Hold> exchange(RedisCommands<String, String> redis, BlockingQueue<Hold> trips)
+    private List<TimedHold> exchange(RedisCommands<String, String> redis, BlockingQueue<TimedHold> trips)
             throws InterruptedException {
         // Until the other side has subscribed, nobody receives the message.
         while (begins && publish(redis) == 0) Thread.sleep(1);
-        Hold trip = trips.poll(CONNECT_SECONDS, TimeUnit.SECONDS);
+        TimedHold trip = trips.poll(CONNECT_SECONDS, TimeUnit.SECONDS);
         long end = System.nanoTime() + millis * 1_000_000;
-        List<Hold> received = new ArrayList<>();
+        List<TimedHold> received = new ArrayList<>();
         while (trip != null && System.nanoTime() < end) {
-            received.add(new Hold(trip.requested(), trip.acquired(), System.nanoTime(), 0, 0));
+            received.add(new TimedHold(trip.requested(), trip.acquired(), System.nanoTime(), 0, 0));
             publish(redis);
             trip = trips.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
         }

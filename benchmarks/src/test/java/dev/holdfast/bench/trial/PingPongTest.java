@@ -16,15 +16,15 @@ final class PingPongTest {
     @DisplayName("a message goes to and fro, and no trip ends before it began")
     void bothSidesTell() throws Exception {
         try (LocalRedis server = LocalRedis.start()) {
-            CompletableFuture<List<Hold>> other =
+            CompletableFuture<List<TimedHold>> other =
                     CompletableFuture.supplyAsync(() -> side(server.uri(), "there", "here", false));
-            List<Hold> trips = side(server.uri(), "here", "there", true);
+            List<TimedHold> trips = side(server.uri(), "here", "there", true);
             assertThat(trips).isNotEmpty().allMatch(trip -> trip.acquired() > trip.requested());
             assertThat(other.join()).isNotEmpty();
         }
     }
 
-    private static List<Hold> side(String uri, String mine, String theirs, boolean begins) {
+    private static List<TimedHold> side(String uri, String mine, String theirs, boolean begins) {
         try (Library library = Subject.LETTUCE.open(uri)) {
             return new PingPong(mine, theirs, begins, 100).run(library, uri);
         } catch (Exception e) {

@@ -8,8 +8,12 @@ import java.util.regex.Pattern;
  */
 public final class PlainText {
 
-    /** User and password of an address. */
-    private static final Pattern CREDENTIALS = Pattern.compile("(\\w://)[^\\s'\"]*@");
+    /** What may be a password in an address: behind a scheme, before a host with a port, or that of the Sentinels. */
+    private static final Pattern CREDENTIALS = Pattern.compile(String.join(
+            "|",
+            "(?<=\\w://)[^\\s'\"]*(?=@)",
+            "(?<![^\\s'\"])(?![^\\s'\"]*://)[^\\s'\"]+(?=@(localhost|[^\\s'\"@]*:\\d))",
+            "(?<=(?i:sentinelPassword)=)[^\\s'\"#]+"));
 
     private PlainText() {}
 
@@ -46,7 +50,7 @@ public final class PlainText {
                 "\n",
                 CREDENTIALS
                         .matcher(text)
-                        .replaceAll("$1…@")
+                        .replaceAll("…")
                         .lines()
                         .map(PlainText::of)
                         .toList());

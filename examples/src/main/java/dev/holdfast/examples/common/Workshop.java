@@ -2,6 +2,7 @@ package dev.holdfast.examples.common;
 
 import dev.holdfast.Holdfast;
 import dev.holdfast.lock.HoldfastException;
+import dev.holdfast.redis.connection.ServerUri;
 import dev.holdfast.rig.ChildJvm;
 import dev.holdfast.rig.ScratchFolder;
 import java.io.IOException;
@@ -64,14 +65,16 @@ public final class Workshop implements AutoCloseable {
     public Holdfast connect(String uri, UnaryOperator<Holdfast.Builder> settings) throws DemoException {
         try {
             return add(settings.apply(Holdfast.builder(uri)).connect());
-        } catch (HoldfastException | IllegalArgumentException failure) {
+        } catch (HoldfastException failure) {
             throw new DemoException("cannot use Redis at " + hidden(uri) + ": " + failure.getMessage(), failure);
+        } catch (IllegalArgumentException noAddress) {
+            throw new DemoException("cannot use Redis: " + noAddress.getMessage(), noAddress);
         }
     }
 
-    /** The address without its password. */
+    /** The address without users and passwords. */
     public static String hidden(String uri) {
-        return uri.replaceFirst("//[^/@]*@", "//***@");
+        return ServerUri.parse(uri).withoutLogins();
     }
 
     /**

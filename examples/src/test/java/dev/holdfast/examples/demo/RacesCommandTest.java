@@ -58,6 +58,19 @@ final class RacesCommandTest {
         assertThat(err.toString()).contains("127.0.0.1:1").doesNotContain("secret");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "redis://:a@secret@127.0.0.1:1",
+                ":secret@127.0.0.1:1",
+                "redis://:a/secret@127.0.0.1:1",
+                "redis-sentinel://127.0.0.1:1/0?sentinelPassword=secret#name"
+            })
+    void noPasswordIsShownHoweverItIsWritten(String uri) {
+        refusesWithOneLine("races", "--redis", uri);
+        assertThat(err.toString()).doesNotContain("secret");
+    }
+
     @Test
     void addressThatIsNoneIsRefused() {
         refusesWithOneLine("races", "--redis", "not a uri");

@@ -1,6 +1,7 @@
 package dev.holdfast.redis.connection;
 
 import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * {@code ^}.
  *
  * <p>A form that these clients interpret differently, or that none of them accepts, is refused with a reason. No message
- * and no text of this object contains the address, as it may contain a password.
+ * repeats the address, as it may contain a password.
  */
 public final class ServerUri {
 
@@ -29,6 +31,9 @@ public final class ServerUri {
 
     /** A host name, an IPv4 address, or an IPv6 address in brackets; then an optional port. */
     private static final Pattern HOST = Pattern.compile("([\\w.-]+|\\[[0-9a-fA-F:.]+(?:%[\\w.%-]+)?])(?::(\\d{0,5}))?");
+
+    /** Up to the end: a password with an unescaped {@code &} or {@code ;} may go on in what looks like a parameter. */
+    private static final Pattern SENTINEL_LOGIN = Pattern.compile("(?i)([?&;]sentinel(?:User|Password)=).*");
 
     private static final Pattern TIMEOUT = Pattern.compile("(\\d{1,9})(d|h|m|s|ms|us|ns)?");
 
@@ -89,6 +94,11 @@ public final class ServerUri {
     private Verification verification = Verification.FULL;
     private Duration timeout = Duration.ofSeconds(2);
 
+    /** The database and the parameters, as they were written. */
+    private String rest = "";
+
+    private String withoutLogins = "";
+
     private ServerUri(Scheme scheme) {
         this.scheme = scheme;
     }
@@ -116,9 +126,13 @@ public final class ServerUri {
     private void read(Matcher parts) {
         String authority = parts.group(2);
         String path = parts.group(3);
+        rest = parts.group(4) == null ? path : path + '?' + parts.group(4);
         int at = authority.lastIndexOf('@');
         if (at > 0) login = login(authority.substring(0, at));
         String names = authority.substring(at + 1);
+        withoutLogins =
+                parts.group(1) + "://" + names + SENTINEL_LOGIN.matcher(rest).replaceAll("$1***")
+                        + (parts.group(5) == null ? "" : '#' + parts.group(5));
         if (scheme == Scheme.SOCKET) socket = socket(names, path);
         else if (path.length() > 1) database = database(path.substring(1));
         if (parts.group(4) != null) for (String each : parts.group(4).split("[&;]")) readParameter(each);
@@ -239,6 +253,26 @@ public final class ServerUri {
         return List.copyOf(hosts);
     }
 
+    /** The only server, if the address names one that is reached over TCP without TLS. A proxy can stand in front of it. */
+    public Optional<Address> plainServer() {
+        return scheme == Scheme.PLAIN && hosts.size() == 1 ? Optional.of(hosts.get(0)) : Optional.empty();
+    }
+
+    /**
+     * The address of a {@linkplain #plainServer() plain server} with another host and port, in the form that all client
+     * libraries accept. It contains the password.
+     */
+    public String at(Address server) {
+        String user = login.user == null ? "" : encoded(login.user);
+        String who = login.password == null ? "" : user + ':' + encoded(login.password) + '@';
+        String host = server.host().indexOf(':') < 0 ? server.host() : '[' + server.host() + ']';
+        return "redis://" + who + host + ':' + server.port() + rest;
+    }
+
+    private static String encoded(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
     /** The path of a Unix socket, or null. */
     public @Nullable String socket() {
         return socket;
@@ -297,6 +331,11 @@ public final class ServerUri {
     /** How long a command waits for its answer. */
     public Duration timeout() {
         return timeout;
+    }
+
+    /** The address as it was written, but without users and passwords. For pages and reports. */
+    public String withoutLogins() {
+        return withoutLogins;
     }
 
     /** The servers without user and password, for messages. */

@@ -2,6 +2,7 @@ package dev.holdfast.spring.boot;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.redis.RedisTransport;
+import dev.holdfast.redis.connection.ServerUri;
 import dev.holdfast.redis.failover.DeferredTransport;
 import dev.holdfast.redis.lettuce.LettuceTransport;
 import java.time.Duration;
@@ -75,13 +76,7 @@ final class Connector {
                         () -> builder.failFast(properties.failFast())
                                 .commandTimeout(commandTimeout())
                                 .connect()),
-                withoutPassword(uri));
-    }
-
-    /** Hosts and what follows them. What stands before the last at sign may be a password. */
-    static String withoutPassword(String uri) {
-        int scheme = uri.indexOf("://") + 3;
-        return uri.substring(0, scheme) + uri.substring(Math.max(scheme, uri.lastIndexOf('@') + 1));
+                ServerUri.parse(uri).withoutLogins());
     }
 
     private Connection over(String name, Object client) {

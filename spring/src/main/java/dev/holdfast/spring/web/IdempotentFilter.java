@@ -1,7 +1,6 @@
 package dev.holdfast.spring.web;
 
-import dev.holdfast.lock.internal.Blocking;
-import dev.holdfast.lock.internal.Failures;
+import dev.holdfast.lock.internal.Futures;
 import jakarta.servlet.AsyncEvent;
 import jakarta.servlet.AsyncListener;
 import jakarta.servlet.FilterChain;
@@ -13,8 +12,6 @@ import java.security.Principal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.Ordered;
@@ -95,7 +92,7 @@ final class IdempotentFilter extends OncePerRequestFilter implements Ordered {
                 request.getMethod(),
                 request.getRequestURI() + query,
                 whole.fingerprint());
-        Attempt.Refusal refusal = await(attempt.decision());
+        Attempt.Refusal refusal = Futures.join(attempt.decision());
         if (refusal != null) {
             if (refusal.answer() != null) repeat(refusal.answer(), response);
             else if (refusal.problem() != null) refuse(refusal.problem(), response);
@@ -126,7 +123,7 @@ final class IdempotentFilter extends OncePerRequestFilter implements Ordered {
         try {
             chain.doFilter(request, response);
         } catch (Throwable e) {
-            await(running.attempt.failed(e));
+            Futures.join(running.attempt.failed(e));
             throw e;
         }
         if (isAsyncStarted(request)) {
@@ -135,10 +132,10 @@ final class IdempotentFilter extends OncePerRequestFilter implements Ordered {
         }
         ContentCachingResponseWrapper written = running.response;
         if (written.getStatus() >= 400) {
-            await(running.attempt.failed(new IllegalStateException("answered " + written.getStatus())));
+            Futures.join(running.attempt.failed(new IllegalStateException("answered " + written.getStatus())));
         } else {
             Answer own = answer(running);
-            Answer first = await(running.attempt.done(own));
+            Answer first = Futures.join(running.attempt.done(own));
             if (first != null && !first.equals(own)) {
                 written.resetBuffer();
                 repeat(first, written);
@@ -173,14 +170,6 @@ final class IdempotentFilter extends OncePerRequestFilter implements Ordered {
         if (problem.retryAfter() > 0)
             response.setHeader(HttpHeaders.RETRY_AFTER, Integer.toString(problem.retryAfter()));
         response.getOutputStream().write(problem.json());
-    }
-
-    private static <T extends @Nullable Object> T await(CompletableFuture<T> stage) {
-        try {
-            return Blocking.join(stage);
-        } catch (CompletionException e) {
-            throw Failures.thrown(e);
-        }
     }
 
     /** The container may give up waiting for asynchronous work, which goes on. */

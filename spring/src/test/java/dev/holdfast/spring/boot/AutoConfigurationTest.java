@@ -475,8 +475,12 @@ class AutoConfigurationTest {
 
     @Test
     void aPasswordIsNotShown() {
-        assertThat(Connector.withoutPassword("redis://user:se@cret@host:1/0")).isEqualTo("redis://host:1/0");
-        assertThat(Connector.withoutPassword("redis://host")).isEqualTo("redis://host");
+        String sentinels = "redis-sentinel://:se@cret@127.0.0.1:1/0?sentinelPassword=secret#main";
+        withSpringData
+                .withPropertyValues("holdfast.uri=" + sentinels, "holdfast.fail-fast=false", "holdfast.patience=10ms")
+                .run(context -> assertThat(
+                                context.getBean(HealthCheck.class).run().details())
+                        .containsEntry("server", "redis-sentinel://127.0.0.1:1/0?sentinelPassword=***#main"));
         assertThatThrownBy(() -> {
                     throw HoldfastStartException.invalid("holdfast.uri", new IllegalArgumentException("no"));
                 })

@@ -18,15 +18,20 @@ import java.util.stream.Collectors;
  * @param end of the run, in microseconds
  */
 record Evidence(
-        List<Event> events, List<Hold> holds, List<Disturbance> disturbances, SetUp setUp, long lease, long end) {
+        List<Event> events,
+        List<RecordedHold> holds,
+        List<Disturbance> disturbances,
+        SetUp setUp,
+        long lease,
+        long end) {
 
     /** Replicas of the same machine have everything within far less time. */
     private static final long LONGEST_LAG = 1_000_000;
 
     /** The holds of each lock in the order of their beginning, without the requests that came to nothing. */
-    Map<String, List<Hold>> locks() {
+    Map<String, List<RecordedHold>> locks() {
         return holds.stream()
-                .filter(Hold::held)
+                .filter(RecordedHold::held)
                 .sorted(Comparator.comparingLong(hold -> hold.from))
                 .collect(Collectors.groupingBy(hold -> hold.lock));
     }
@@ -58,7 +63,7 @@ record Evidence(
     }
 
     /** When the client of this hold last went on after a stop, before this moment. */
-    long stoppedUntil(Hold hold, long moment) {
+    long stoppedUntil(RecordedHold hold, long moment) {
         return disturbances.stream()
                 .filter(each -> each.fault() == Fault.PAUSE
                         && Long.toString(each.number()).equals(hold.client())

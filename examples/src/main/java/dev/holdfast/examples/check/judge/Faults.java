@@ -15,7 +15,7 @@ final class Faults {
     private final List<String> excused = new ArrayList<>();
     private long brokenCount;
     private long excusedCount;
-    private long first = Hold.NEVER;
+    private long first = RecordedHold.NEVER;
 
     Faults(Check check) {
         this.check = check;

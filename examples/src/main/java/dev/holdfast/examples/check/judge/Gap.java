@@ -30,14 +30,14 @@ public record Gap(String lock, long from, long to, Optional<Disturbance> cause) 
         return gaps;
     }
 
-    private static void read(Evidence evidence, List<Hold> lock, List<Gap> gaps) {
+    private static void read(Evidence evidence, List<RecordedHold> lock, List<Gap> gaps) {
         long[] wanted = new long[lock.size()]; // since when one of the later holders had waited
         for (int i = lock.size() - 1; i >= 0; i--) {
-            wanted[i] = Math.min(lock.get(i).asked, i + 1 < lock.size() ? wanted[i + 1] : Hold.NEVER);
+            wanted[i] = Math.min(lock.get(i).asked, i + 1 < lock.size() ? wanted[i + 1] : RecordedHold.NEVER);
         }
         long free = 0;
         for (int i = 0; i < lock.size(); i++) {
-            Hold hold = lock.get(i);
+            RecordedHold hold = lock.get(i);
             long from = Math.max(free, wanted[i]);
             if (hold.from - from >= SHORTEST) {
                 gaps.add(new Gap(hold.lock, from, hold.from, cause(evidence, from)));

@@ -66,7 +66,7 @@ public final class Judge {
     private static Evidence evidence(History history, List<Event> events, List<Disturbance> disturbances) {
         return new Evidence(
                 events,
-                Hold.read(events),
+                RecordedHold.read(events),
                 disturbances,
                 SetUp.valueOf(history.fact("set-up")),
                 Long.parseLong(history.fact("lease-millis")) * 1_000,

@@ -25,7 +25,7 @@ public record Lane(String lock, double[] shares) {
                 .toList();
     }
 
-    private static void add(Hold hold, double[] shares, double width) {
+    private static void add(RecordedHold hold, double[] shares, double width) {
         for (int i = (int) (hold.from / width); i < PARTS && i * width < hold.to; i++) {
             double part = Math.min((double) hold.to, (i + 1) * width) - Math.max((double) hold.from, i * width);
             shares[i] = Math.min(1, shares[i] + part / width);

@@ -19,17 +19,18 @@ final class Losses {
         Faults faults = new Faults(Check.LOSSES);
         long losses = 0;
         long latest = 0;
-        for (List<Hold> lock : evidence.locks().values()) {
+        for (List<RecordedHold> lock : evidence.locks().values()) {
             for (int i = 0; i < lock.size(); i++) {
-                Hold hold = lock.get(i);
-                long taken = i + 1 < lock.size() ? lock.get(i + 1).from : Hold.NEVER;
-                long lost = Math.min(hold.missed, taken < hold.leaving ? taken : Hold.NEVER);
-                if (hold.left == Hold.NEVER || (lost == Hold.NEVER && !TELLING.contains(hold.outcome))) {
+                RecordedHold hold = lock.get(i);
+                long taken = i + 1 < lock.size() ? lock.get(i + 1).from : RecordedHold.NEVER;
+                long lost = Math.min(hold.missed, taken < hold.leaving ? taken : RecordedHold.NEVER);
+                if (hold.left == RecordedHold.NEVER
+                        || (lost == RecordedHold.NEVER && !TELLING.contains(hold.outcome))) {
                     continue; // killed, or not lost
                 }
                 losses++;
-                long told = Math.min(hold.told, TELLING.contains(hold.outcome) ? hold.left : Hold.NEVER);
-                if (told != Hold.NEVER) {
+                long told = Math.min(hold.told, TELLING.contains(hold.outcome) ? hold.left : RecordedHold.NEVER);
+                if (told != RecordedHold.NEVER) {
                     latest =
                             Math.max(latest, told - Math.max(Math.min(taken, told), evidence.stoppedUntil(hold, told)));
                 } else if (hold.outcome.equals("RELEASED")) {

@@ -16,9 +16,9 @@ final class OneHolder {
         Faults faults = new Faults(Check.ONE_HOLDER);
         long holds = 0;
         long changes = 0;
-        for (List<Hold> lock : evidence.locks().values()) {
-            Hold longest = lock.get(0);
-            for (Hold hold : lock.subList(1, lock.size())) {
+        for (List<RecordedHold> lock : evidence.locks().values()) {
+            RecordedHold longest = lock.get(0);
+            for (RecordedHold hold : lock.subList(1, lock.size())) {
                 changes += hold.client().equals(longest.client()) ? 0 : 1;
                 if (hold.from < longest.to) {
                     compare(evidence, faults, longest, hold);
@@ -35,7 +35,7 @@ final class OneHolder {
                         : "no lock went from one client to another");
     }
 
-    private static void compare(Evidence evidence, Faults faults, Hold first, Hold second) {
+    private static void compare(Evidence evidence, Faults faults, RecordedHold first, RecordedHold second) {
         long both = Math.min(first.to, second.to) - second.from;
         String what = "%s was held by %s, and for at least %s also by %s"
                 .formatted(first.lock, first, Text.seconds(both), second);

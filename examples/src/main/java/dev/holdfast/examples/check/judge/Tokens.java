@@ -15,15 +15,15 @@ final class Tokens {
     static Finding check(Evidence evidence) {
         Faults faults = new Faults(Check.TOKENS);
         long compared = 0;
-        for (List<Hold> lock : evidence.locks().values()) {
-            List<Hold> ended = lock.stream()
+        for (List<RecordedHold> lock : evidence.locks().values()) {
+            List<RecordedHold> ended = lock.stream()
                     .sorted(Comparator.comparingLong(hold -> hold.to))
                     .toList();
-            Hold largest = null;
+            RecordedHold largest = null;
             int next = 0;
-            for (Hold hold : lock) {
+            for (RecordedHold hold : lock) {
                 for (; ended.get(next).to < hold.from; next++) {
-                    Hold earlier = ended.get(next);
+                    RecordedHold earlier = ended.get(next);
                     largest = largest == null || earlier.token > largest.token ? earlier : largest;
                 }
                 if (largest == null) {

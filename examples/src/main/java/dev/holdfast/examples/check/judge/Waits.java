@@ -27,14 +27,14 @@ final class Waits {
                 .mapToLong(Disturbance::to)
                 .max()
                 .orElse(0);
-        List<Hold> requests = evidence.holds().stream()
-                .filter(hold -> hold.answered != Hold.NEVER || !killed.contains(hold.client()))
+        List<RecordedHold> requests = evidence.holds().stream()
+                .filter(hold -> hold.answered != RecordedHold.NEVER || !killed.contains(hold.client()))
                 .toList();
         long longest = 0;
         long open = 0;
-        for (Hold request : requests) {
+        for (RecordedHold request : requests) {
             long certain = Math.max(mended, request.asked) + evidence.lease() + GRACE;
-            if (request.answered != Hold.NEVER) {
+            if (request.answered != RecordedHold.NEVER) {
                 longest = Math.max(longest, request.answered - request.asked);
             } else if (certain <= evidence.end()) {
                 faults.broken(

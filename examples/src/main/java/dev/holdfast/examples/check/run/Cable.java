@@ -1,5 +1,7 @@
 package dev.holdfast.examples.check.run;
 
+import dev.holdfast.redis.connection.Address;
+import dev.holdfast.redis.connection.ServerUri;
 import dev.holdfast.rig.TcpProxy;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,56 +10,36 @@ import java.net.Socket;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /** The connections of one client to one server, which can be cut. */
 final class Cable extends TcpProxy {
 
-    /** One host without TLS: the name of a host behind TLS would not be that of its certificate any more. */
-    private static final Pattern PLAIN = Pattern.compile(
-            "(?<scheme>(?:redis|valkey)://)(?<user>[^/?]*@)?(?<host>\\[[^]]+]|[^:/?,@\\[]+)(?::(?<port>\\d+))?(?<rest>[/?].*)?");
-
     private static final int BUFFER = 1 << 16;
 
     private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
-    private final String before;
-    private final String after;
+    private final ServerUri uri;
     private volatile boolean silent;
 
-    private Cable(InetSocketAddress server, String before, String after) {
-        super(server);
-        this.before = before;
-        this.after = after;
+    private Cable(Address server, ServerUri uri) {
+        super(new InetSocketAddress(server.host(), server.port()));
+        this.uri = uri;
         open();
     }
 
-    /** Whether the address is that of a single host without TLS. */
+    /** Whether the address is that of a single host without TLS: a proxy would not have the name of its certificate. */
     static boolean canReach(String uri) {
-        return PLAIN.matcher(uri).matches();
+        return ServerUri.parse(uri).plainServer().isPresent();
     }
 
     /** @param uri an address that {@linkplain #canReach can be reached} */
     static Cable to(String uri) {
-        Matcher plain = PLAIN.matcher(uri);
-        if (!plain.matches()) {
-            throw new IllegalArgumentException("no single host without TLS");
-        }
-        String port = plain.group("port");
-        InetSocketAddress server =
-                new InetSocketAddress(plain.group("host"), port == null ? 6379 : Integer.parseInt(port));
-        return new Cable(
-                server, plain.group("scheme") + orNothing(plain.group("user")), orNothing(plain.group("rest")));
-    }
-
-    private static String orNothing(@Nullable String part) {
-        return part == null ? "" : part;
+        ServerUri given = ServerUri.parse(uri);
+        return new Cable(given.plainServer().orElseThrow(), given);
     }
 
     /** The address for the client, with the same user and parameters. */
     String address() {
-        return before + "127.0.0.1:" + port() + after;
+        return uri.at(new Address("127.0.0.1", port()));
     }
 
     @Override

@@ -57,7 +57,7 @@ public final class RealTrack implements Track, AutoCloseable {
         this.workers = workers;
         server = workshop.add(redis == null ? Servers.start() : Servers.given(redis));
         holdfast = workshop.connect(server.uri(), UnaryOperator.identity());
-        if (redis != null) workshop.add(() -> Sweep.keysWith(redis, token));
+        if (redis != null) workshop.add(() -> Sweep.keysWith(holdfast.transport(), token));
         database = workshop.add(Database.create(workshop.folder()));
         for (int worker = 1; worker <= workers; worker++) racers.add(start(worker));
     }

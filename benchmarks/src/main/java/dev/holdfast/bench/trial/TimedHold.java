@@ -13,7 +13,7 @@ import org.HdrHistogram.Histogram;
  * One hold of a lock: when it was requested, acquired and released, and by whom. The times of several JVMs are compared as
  * {@link System#nanoTime()} returns them: on Linux and macOS all processes share that clock.
  */
-record Hold(long requested, long acquired, long released, int jvm, int thread) {
+record TimedHold(long requested, long acquired, long released, int jvm, int thread) {
 
     /**
      * Throughput, waits, hand-over times and shares of all holds in one round.
@@ -21,15 +21,16 @@ record Hold(long requested, long acquired, long released, int jvm, int thread) {
      * @throws IllegalStateException if two threads held the lock at the same time, which makes the measurement
      *     worthless
      */
-    static Sample sample(List<Hold> all) {
+    static Sample sample(List<TimedHold> all) {
         if (all.isEmpty()) return new Sample().with(Metric.THROUGHPUT, 0);
-        List<Hold> holds =
-                all.stream().sorted(Comparator.comparingLong(Hold::acquired)).toList();
+        List<TimedHold> holds = all.stream()
+                .sorted(Comparator.comparingLong(TimedHold::acquired))
+                .toList();
         Histogram waits = new Histogram(3);
         Histogram handOvers = new Histogram(3);
         Map<String, Long> byThread = new HashMap<>();
-        Hold before = null;
-        for (Hold hold : holds) {
+        TimedHold before = null;
+        for (TimedHold hold : holds) {
             waits.recordValue(hold.acquired - hold.requested);
             byThread.merge(hold.jvm + ":" + hold.thread, 1L, Long::sum);
             if (before != null) {

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>A lease of several locks is entered and left once for each of them.
  */
-final class Hold {
+final class SharedLease {
 
     private static final System.Logger LOG = System.getLogger("dev.holdfast.spring");
 
@@ -24,18 +24,18 @@ final class Hold {
     private final Lease lease;
     private final String thread = Thread.currentThread().getName();
     private final AtomicInteger calls;
-    private final WeakReference<Hold> reference = new WeakReference<>(this);
+    private final WeakReference<SharedLease> reference = new WeakReference<>(this);
     private volatile boolean lost;
 
     /** @param names how many names the lease has */
-    Hold(Demand demand, Lease lease, int names) {
+    SharedLease(Demand demand, Lease lease, int names) {
         this.demand = demand;
         this.lease = lease;
         this.calls = new AtomicInteger(names);
     }
 
     /** Always the same. */
-    WeakReference<Hold> reference() {
+    WeakReference<SharedLease> reference() {
         return reference;
     }
 

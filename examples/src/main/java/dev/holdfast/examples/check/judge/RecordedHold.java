@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /** One request for a lock and what came of it, as the thread saw it. Times are in microseconds. */
-final class Hold {
+final class RecordedHold {
 
     /** The time of what did not happen. */
     static final long NEVER = Long.MAX_VALUE;
@@ -30,25 +30,25 @@ final class Hold {
     long left = NEVER;
     String outcome = "";
 
-    private Hold(Event asks) {
+    private RecordedHold(Event asks) {
         who = asks.who();
         lock = asks.name();
         asked = asks.at();
     }
 
     /** Reads the requests out of the events of one subject. A thread has one at a time. */
-    static List<Hold> read(List<Event> events) {
-        List<Hold> holds = new ArrayList<>();
-        Map<String, Hold> current = new HashMap<>();
-        Map<String, Hold> granted = new HashMap<>();
+    static List<RecordedHold> read(List<Event> events) {
+        List<RecordedHold> holds = new ArrayList<>();
+        Map<String, RecordedHold> current = new HashMap<>();
+        Map<String, RecordedHold> granted = new HashMap<>();
         for (Event event : events) {
             if (event.what() == What.ASKS) {
-                Hold asked = new Hold(event);
+                RecordedHold asked = new RecordedHold(event);
                 holds.add(asked);
                 current.put(event.who(), asked);
             }
             // What a thread is told may come when it has gone on to its next request.
-            Hold hold = granted.getOrDefault(key(event), current.get(event.who()));
+            RecordedHold hold = granted.getOrDefault(key(event), current.get(event.who()));
             if (hold != null) {
                 hold.add(event);
                 if (event.what() == What.GETS) {

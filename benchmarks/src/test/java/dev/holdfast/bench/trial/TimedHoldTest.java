@@ -10,15 +10,16 @@ import java.util.List;
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.Test;
 
-final class HoldTest {
+final class TimedHoldTest {
 
-    private static Hold hold(long askedMicros, long inMicros, long outMicros, int jvm, int thread) {
-        return new Hold(askedMicros * 1_000, inMicros * 1_000, outMicros * 1_000, jvm, thread);
+    private static TimedHold hold(long askedMicros, long inMicros, long outMicros, int jvm, int thread) {
+        return new TimedHold(askedMicros * 1_000, inMicros * 1_000, outMicros * 1_000, jvm, thread);
     }
 
     @Test
     void handOversAreThoseBetweenJvms() {
-        Sample sample = Hold.sample(List.of(hold(0, 10, 20, 0, 0), hold(20, 25, 30, 0, 1), hold(0, 130, 140, 1, 0)));
+        Sample sample =
+                TimedHold.sample(List.of(hold(0, 10, 20, 0, 0), hold(20, 25, 30, 0, 1), hold(0, 130, 140, 1, 0)));
         assertThat(sample.get(Metric.HANDOVER)).isCloseTo(100, within(1.0));
         assertThat(sample.get(Metric.SHARE)).isEqualTo(1);
         assertThat(sample.get(Metric.P50)).isCloseTo(10, within(1.0));
@@ -27,7 +28,7 @@ final class HoldTest {
 
     @Test
     void sharesAreOfThreads() {
-        Sample sample = Hold.sample(
+        Sample sample = TimedHold.sample(
                 List.of(hold(0, 0, 1, 0, 0), hold(1, 1, 2, 0, 0), hold(2, 2, 3, 0, 0), hold(3, 3, 4, 0, 1)));
         assertThat(sample.get(Metric.SHARE)).isEqualTo(3);
         assertThat(sample.get(Metric.HANDOVER)).isNaN();
@@ -35,7 +36,9 @@ final class HoldTest {
 
     @Test
     void whoeverHeldTogetherMakesTheRunWorthless() {
-        List<Hold> holds = List.of(hold(0, 10, 20, 0, 0), hold(0, 19, 30, 1, 0));
-        assertThatIllegalStateException().isThrownBy(() -> Hold.sample(holds)).withMessageContaining("same time");
+        List<TimedHold> holds = List.of(hold(0, 10, 20, 0, 0), hold(0, 19, 30, 1, 0));
+        assertThatIllegalStateException()
+                .isThrownBy(() -> TimedHold.sample(holds))
+                .withMessageContaining("same time");
     }
 }
