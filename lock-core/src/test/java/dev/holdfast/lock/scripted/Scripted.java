@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 
@@ -35,13 +36,15 @@ abstract class Scripted {
     static final LeaseOptions AUTOMATIC = LeaseOptions.defaults().withDuration(LEASE);
     static final LeaseOptions MANUAL = AUTOMATIC.withRenewal(LeaseOptions.Renewal.MANUAL);
 
+    /**
+     * A lease that the garbage collector takes is not renewed any more, and a test would wait for that for ever. Static, so
+     * that they do not count as the client's memory.
+     */
+    private static final List<Lease> REACHABLE = new ArrayList<>();
+
     final VirtualTime time = new VirtualTime();
     final ScriptedStore store = new ScriptedStore();
     final List<LockListener.Arrival> arrivals = new ArrayList<>();
-
-    /** A lease that the garbage collector takes is not renewed any more, and a test would wait for that for ever. */
-    private final List<Lease> reachable = new ArrayList<>();
-
     final Locks locks = Locks.builder(store)
             .time(time)
             .callbacks(new Trampoline())
@@ -50,7 +53,7 @@ abstract class Scripted {
                 @Override
                 public void acquired(Subject subject, Lease lease, Duration waited, Arrival arrival) {
                     arrivals.add(arrival);
-                    reachable.add(lease);
+                    REACHABLE.add(lease);
                 }
             })
             .build();
@@ -63,6 +66,11 @@ abstract class Scripted {
             store.next("acquire").busy(1, LEASE);
         }
         store.all.clear();
+    }
+
+    @AfterEach
+    final void forgetLeases() {
+        REACHABLE.clear();
     }
 
     static Duration millis(long millis) {
