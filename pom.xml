@@ -70,8 +70,11 @@
 
     <!-- Tests sit in the packages they test, on the class path. -->
     <surefire.useModulePath>false</surefire.useModulePath>
-    <!-- Processes that test at once, each with a server of its own. Modules whose tests mostly wait have more. -->
-    <forkCount>3</forkCount>
+    <!-- Processes that test at once, each with a server of its own. Each costs seconds to start. Modules whose tests mostly
+         wait set a larger forkCount; profiles overrule them by the other two. -->
+    <forkCount>2</forkCount>
+    <holdfast.forks>${forkCount}</holdfast.forks>
+    <holdfast.redisson.forks>3</holdfast.redisson.forks>
     <!-- Processes that live for seconds spend more on the last compiler and on threads of a collector than they gain.
          Asynchronous stages use the common pool only where it has two threads at the least. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.util.concurrent.ForkJoinPool.common.parallelism=3</argLine>
@@ -227,6 +230,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
+            <forkCount>${holdfast.forks}</forkCount>
             <includes>
               <include>**/*Test.java</include>
               <!-- Each contract is a test class, so that the processes share them. -->
@@ -248,6 +252,7 @@
                 <goal>test</goal>
               </goals>
               <configuration>
+                <forkCount>${holdfast.redisson.forks}</forkCount>
                 <includes>
                   <include>${holdfast.redisson.tests}</include>
                 </includes>
@@ -409,7 +414,8 @@
       <properties>
         <groups>topology</groups>
         <excludedGroups>none</excludedGroups>
-        <forkCount>1</forkCount>
+        <holdfast.forks>1</holdfast.forks>
+        <holdfast.redisson.forks>1</holdfast.redisson.forks>
       </properties>
     </profile>
     <profile>
@@ -554,7 +560,8 @@
         </property>
       </activation>
       <properties>
-        <forkCount>1</forkCount>
+        <holdfast.forks>1</holdfast.forks>
+        <holdfast.redisson.forks>1</holdfast.redisson.forks>
       </properties>
     </profile>
     <profile>

@@ -13,7 +13,6 @@
   <description>The command holdfast, for operators and shell scripts</description>
 
   <properties>
-    <forkCount>2</forkCount>
     <holdfast.lint>${holdfast.linter}</holdfast.lint>
   </properties>
 

@@ -13,7 +13,6 @@
   <description>Runnable programs: the demo of many JVMs, and one program per feature; not published</description>
 
   <properties>
-    <forkCount>2</forkCount>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>

@@ -12,10 +12,6 @@
   <name>Holdfast</name>
   <description>Everything over one Redis URI: locks and counters on a client of their own</description>
 
-  <properties>
-    <forkCount>2</forkCount>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.holdfast</groupId>

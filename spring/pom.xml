@@ -13,7 +13,6 @@
   <description>Holdfast in Spring Boot: a bean over the application's Redis client, annotations, health, metrics, adapters</description>
 
   <properties>
-    <forkCount>2</forkCount>
     <holdfast.lint>${holdfast.linter}</holdfast.lint>
     <!-- As an application of this Spring Boot has them. -->
     <lettuce.version>${spring-boot.lettuce.version}</lettuce.version>

@@ -70,7 +70,7 @@ class RedisContracts {
 
     static class JavaLock extends JavaLockContract implements OnRedis {}
 
-    @Tag("slow")
+    @InTheMatrix
     static class JavaReadWriteLock extends JavaReadWriteLockContract implements OnRedis {}
 
     @Tag("slow")
@@ -78,7 +78,7 @@ class RedisContracts {
 
     static class LeaderListener extends LeaderListenerContract implements OnRedis {}
 
-    @Tag("slow")
+    @InTheMatrix
     static class LeaderTask extends LeaderTaskContract implements OnRedis {}
 
     @Tag("slow")
@@ -121,7 +121,7 @@ class RedisContracts {
 
     static class Retention extends RetentionContract implements OnRedis {}
 
-    @Tag("slow")
+    @InTheMatrix
     static class RunOnce extends RunOnceContract implements OnRedis {}
 
     static class Semaphore extends SemaphoreContract implements OnRedis {}

@@ -51,7 +51,10 @@ class MessagesTest {
     }
 
     private RedisTransport connect() {
-        return LettuceTransport.builder(server.uri()).connectTimeout(PATIENCE).connect();
+        return LettuceTransport.builder(server.uri())
+                .connectTimeout(PATIENCE)
+                .commandTimeout(PATIENCE)
+                .connect();
     }
 
     private static List<String> tell(RedisTransport transport, String news) {
