@@ -13,7 +13,7 @@
   <description>Exact counters shared through Redis</description>
 
   <properties>
-    <forkCount>3</forkCount>
+    <forkCount>4</forkCount>
     <holdfast.redisson.phase>test</holdfast.redisson.phase>
     <holdfast.redisson.tests>RedisCounterFaultTest, RedisCounterAclTest, RedisSequencerFaultTest,
       RedisCounterContracts$CounterStore, RedisCounterContracts$BoundedCounter</holdfast.redisson.tests>

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /**
  * Sends additions that leave a counter's expiry as it is, and need no session. Each is a command of its own, sent at
@@ -34,6 +35,8 @@ final class AdditionBatcher {
 
     /** Most additions in a command. The server does nothing else during the tens of microseconds that they take. */
     private static final int MOST = 100;
+
+    private static final Pattern KEY_REFUSED = Pattern.compile("Redis refused: (NOPERM|CROSSSLOT) ");
 
     private record Addition(String key, String delta, CompletableFuture<Answer> answer) {}
 
@@ -59,8 +62,8 @@ final class AdditionBatcher {
     }
 
     /**
-     * The keys of a cluster's script have to be in one slot. And the shared script must not fail half-way, because its additions
-     * are sent again then: it undoes one by its negative, which 0 and the smallest number do not have.
+     * The keys of a cluster's script have to be in one slot. And the shared script must not fail half-way: it undoes an addition
+     * by its negative, which 0 and the smallest number do not have.
      */
     private boolean mayShare(long number) {
         return number != -number && !transport.server().cluster();
@@ -100,10 +103,7 @@ final class AdditionBatcher {
         List<String> keys = batch.stream().map(Addition::key).toList();
         List<String> deltas = batch.stream().map(Addition::delta).toList();
         counted(() -> runner.run(ADD_EACH, keys, deltas)).whenComplete((sums, failure) -> {
-            // A refusal may concern one key only.
-            boolean refused = failure != null
-                    && Futures.cause(failure) instanceof BackendUnavailableException refusal
-                    && !refusal.isTransient();
+            boolean refused = failure != null && isRefusalOfAKey(Futures.cause(failure));
             for (int i = 0; i < batch.size(); i++) {
                 Addition each = batch.get(i);
                 if (failure != null && !refused) each.answer.completeExceptionally(failure);
@@ -112,5 +112,14 @@ final class AdditionBatcher {
                 else each.answer.complete(new Answer.Done(Long.parseLong(sums.get(i)), true));
             }
         });
+    }
+
+    /**
+     * Whether the server refused the keys before the script began. After any other error, as that of a proxy, the script may have
+     * run, and a repetition would add twice.
+     */
+    private static boolean isRefusalOfAKey(Throwable cause) {
+        return cause instanceof BackendUnavailableException
+                && KEY_REFUSED.matcher(String.valueOf(cause.getMessage())).lookingAt();
     }
 }

@@ -7,8 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.holdfast.counter.spi.Answer;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.redis.ForwardingTransport;
 import dev.holdfast.redis.RedisTransport;
+import dev.holdfast.redis.Script;
 import dev.holdfast.redis.ScriptRunner;
+import dev.holdfast.redis.ServerErrors;
 import dev.holdfast.redis.testing.ClientLibrary;
 import dev.holdfast.redis.testing.RecordingTransport;
 import java.time.Duration;
@@ -52,10 +55,11 @@ class AdditionBatcherTest extends ThroughAProxy {
 
     @ParameterizedTest
     @ValueSource(longs = {0, Long.MIN_VALUE})
-    void anAdditionThatCannotBeUndoneMakesNoOtherCountTwice(long delta) {
+    void anAdditionThatCannotBeUndoneFailsNoOther(long delta) {
         server.command("ACL", "SETUSER", "clerk", "on", ">secret", "~*", "&*", "+@all", "-get");
         server.command("SET", "holdfast:{large}:count", Long.toString(1L << 60));
-        AdditionBatcher additions = over(connect(proxy.uri().replace("//", "//clerk:secret@")));
+        RecordingTransport transport = connect(proxy.uri().replace("//", "//clerk:secret@"));
+        AdditionBatcher additions = over(transport);
         proxy.holdReplies();
         List<CompletionStage<Answer>> own = IntStream.range(0, MANY)
                 .mapToObj(i -> additions.add("own" + i, 1))
@@ -63,6 +67,41 @@ class AdditionBatcherTest extends ThroughAProxy {
         additions.add("large", delta);
         proxy.pass();
         assertThat(own).allSatisfy(each -> assertThat(join(each)).isEqualTo(new Answer.Done(1, true)));
+        assertThat(transport.sent()).anyMatch(sent -> sent.keys().size() > 1);
+    }
+
+    @Test
+    void anErrorAfterTheScriptHasRunMakesNobodyCountTwice() {
+        AdditionBatcher additions = over(new FailingAfterwards(connect(proxy.uri())));
+        proxy.holdReplies();
+        List<CompletionStage<Answer>> all = IntStream.range(0, MANY)
+                .mapToObj(i -> additions.add("own" + i, 1))
+                .toList();
+        proxy.pass();
+        assertThat(failure(all.get(MANY - 1))).hasMessageContaining("backend");
+        assertThat(server.command("GET", "holdfast:{own" + (MANY - 1) + "}:count"))
+                .isEqualTo("1");
+    }
+
+    /** As a proxy that runs a shared command, and then reports an error of its own. */
+    private static final class FailingAfterwards extends ForwardingTransport {
+
+        FailingAfterwards(RedisTransport transport) {
+            super(transport);
+        }
+
+        @Override
+        public CompletionStage<List<String>> eval(Script script, List<String> keys, List<String> args) {
+            return super.eval(script, keys, args).thenApply(reply -> {
+                if (keys.size() > 1) throw ServerErrors.classify("ERR the backend has timed out");
+                return reply;
+            });
+        }
+
+        @Override
+        protected RedisTransport node(RedisTransport node) {
+            return this;
+        }
     }
 
     @Test
