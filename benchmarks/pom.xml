@@ -17,7 +17,6 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
-    <!-- Its tests measure, and start JVMs of their own. -->
     <!-- Its jar with all libraries is for ./demo bench, which says "package". -->
     <holdfast.bench.jar>none</holdfast.bench.jar>
     <jmh.version>1.37</jmh.version>

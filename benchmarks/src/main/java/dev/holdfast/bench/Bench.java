@@ -213,7 +213,7 @@ public final class Bench implements Callable<Integer> {
         if (given.hosts().size() != 1 || given.primary() != null) throw bad("--redis must name one server by its host");
         if (given.tls() && usedDelays().stream().anyMatch(delay -> delay > 0))
             throw bad("latency cannot be added to a server with TLS: say --delay 0");
-        return given.plainServer().map(given::at).orElse(redis);
+        return given.at(given.hosts().get(0));
     }
 
     /** As it was typed, but without the server: it becomes part of the report. */

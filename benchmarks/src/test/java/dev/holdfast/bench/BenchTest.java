@@ -60,7 +60,12 @@ final class BenchTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"redis://127.0.0.1:1", "127.0.0.1:1", "redis://:a/secret@127.0.0.1:1", "127.0.0.1:1,127.0.0.1:2"
+            strings = {
+                "redis://127.0.0.1:1",
+                "127.0.0.1:1",
+                "rediss://:a^secret@127.0.0.1:1",
+                "redis://:a/secret@127.0.0.1:1",
+                "127.0.0.1:1,127.0.0.1:2"
             })
     void aServerThatCannotBeUsedIsRefused(String uri) {
         assertThat(run("--quick", "--only=semaphore", "--redis=" + uri)).isEqualTo(2);

@@ -2,6 +2,7 @@ package dev.holdfast.cli;
 
 import dev.holdfast.cli.text.Console;
 import dev.holdfast.cli.text.Durations;
+import dev.holdfast.cli.text.PlainText;
 import dev.holdfast.lock.HoldfastException;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
@@ -56,7 +57,7 @@ public final class Main {
         line.setExpandAtFiles(false);
         line.setOut(new PrintWriter(new OutputStreamWriter(Console.out(), StandardCharsets.UTF_8), true));
         line.setParameterExceptionHandler((failure, typed) -> {
-            Console.message(String.valueOf(failure.getMessage()));
+            Console.message(PlainText.withoutBareLogins(String.valueOf(failure.getMessage())));
             Console.error("Try '" + failure.getCommandLine().getCommandSpec().qualifiedName() + " --help'.");
             return ExitCode.USAGE;
         });

@@ -167,7 +167,7 @@ public final class ScriptRunner {
                 // Every later reply on this connection would be shifted, too.
                 transport.reset();
             } catch (RuntimeException notDropped) {
-                // The next reply shows the shift again.
+                // The next reply shows the shift again, and drops the connection.
             } finally {
                 answer.completeExceptionally(new OutcomeUnknownException(
                         "the reply to " + script + " belongs to another request; the connection was dropped", null));

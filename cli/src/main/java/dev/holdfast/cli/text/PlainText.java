@@ -8,12 +8,13 @@ import java.util.regex.Pattern;
  */
 public final class PlainText {
 
-    /** What may be a password in an address: behind a scheme, before a host with a port, or that of the Sentinels. */
-    private static final Pattern CREDENTIALS = Pattern.compile(String.join(
-            "|",
-            "(?<=\\w://)[^\\s'\"]*(?=@)",
-            "(?<![^\\s'\"])(?![^\\s'\"]*://)[^\\s'\"]+(?=@(localhost|[^\\s'\"@]*:\\d))",
-            "(?<=(?i:sentinelPassword)=)[^\\s'\"#]+"));
+    private static final Pattern SENTINEL_PASSWORD = Pattern.compile("(?i)(sentinelPassword=)[^\\s#]+");
+
+    /** A word up to its scheme, then user and password. Each word is tried once. */
+    private static final Pattern LOGIN = Pattern.compile("(?<!\\S)((?>\\S*?\\w://))\\S*@");
+
+    /** The same in a word without a scheme, which may be in quotes or the value of an option. */
+    private static final Pattern BARE_LOGIN = Pattern.compile("(?<!\\S)(?!\\S*://)('?+(?:--[\\w-]++=)?+)\\S+@");
 
     private PlainText() {}
 
@@ -44,16 +45,16 @@ public final class PlainText {
         };
     }
 
-    /** As {@link #of}, line by line, and without the user and password of an address that is repeated in it. */
+    /** As {@link #of}, line by line, and without the users and passwords of an address that is repeated in it. */
     public static String message(String text) {
-        return String.join(
-                "\n",
-                CREDENTIALS
-                        .matcher(text)
-                        .replaceAll("…")
-                        .lines()
-                        .map(PlainText::of)
-                        .toList());
+        String masked =
+                LOGIN.matcher(SENTINEL_PASSWORD.matcher(text).replaceAll("$1…")).replaceAll("$1…@");
+        return String.join("\n", masked.lines().map(PlainText::of).toList());
+    }
+
+    /** For a text that repeats arguments which were not understood. Any of them may be an address without a scheme. */
+    public static String withoutBareLogins(String text) {
+        return BARE_LOGIN.matcher(text).replaceAll("$1…@");
     }
 
     /** How many columns a terminal needs for the text. */

@@ -259,14 +259,15 @@ public final class ServerUri {
     }
 
     /**
-     * The address of a {@linkplain #plainServer() plain server} with another host and port, in the form that all client
-     * libraries accept. It contains the password.
+     * The address of a single server with this host and port, in the form that all client libraries accept. It contains the
+     * password.
      */
     public String at(Address server) {
         String user = login.user == null ? "" : encoded(login.user);
         String who = login.password == null ? "" : user + ':' + encoded(login.password) + '@';
         String host = server.host().indexOf(':') < 0 ? server.host() : '[' + server.host() + ']';
-        return "redis://" + who + host + ':' + server.port() + rest;
+        String start = startTls() ? "redis+tls://" : tls() ? "rediss://" : "redis://";
+        return start + who + host + ':' + server.port() + rest;
     }
 
     private static String encoded(String text) {
@@ -333,7 +334,10 @@ public final class ServerUri {
         return timeout;
     }
 
-    /** The address as it was written, but without users and passwords. For pages and reports. */
+    /**
+     * The address as it was written, but without users and passwords. Parameters behind a login at Sentinels are left out,
+     * too. For pages and reports.
+     */
     public String withoutLogins() {
         return withoutLogins;
     }
