@@ -70,8 +70,8 @@
 
     <!-- Tests sit in the packages they test, on the class path. -->
     <surefire.useModulePath>false</surefire.useModulePath>
-    <!-- Processes that test at once, each with a server of its own. Each costs seconds to start. Modules whose tests mostly
-         wait set a larger forkCount; profiles overrule them by the other two. -->
+    <!-- Processes that test at once, each with a server of its own. Each costs seconds to start. A module whose tests mostly
+         wait sets a larger forkCount. A profile overrules that by holdfast.forks and holdfast.redisson.forks. -->
     <forkCount>2</forkCount>
     <holdfast.forks>${forkCount}</holdfast.forks>
     <holdfast.redisson.forks>3</holdfast.redisson.forks>

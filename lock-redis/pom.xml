@@ -15,7 +15,7 @@
   <properties>
     <!-- The longest tests, of faults in connections, begin first, and nothing waits for them at the end. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
-    <forkCount>5</forkCount>
+    <forkCount>7</forkCount>
     <holdfast.redisson.phase>test</holdfast.redisson.phase>
     <!-- Connections, and one contract of each kind. -->
     <holdfast.redisson.tests>RedisConnectTest, RedisSwitchOverTest, RedisWithoutHelloTest, RedisReplicaAddressTest, RedisSentinelTest,

@@ -13,7 +13,6 @@
   <description>For the tests of applications: a server in memory that fails on request, and a search for races</description>
 
   <properties>
-    <forkCount>1</forkCount>
     <holdfast.lint>${holdfast.linter}</holdfast.lint>
   </properties>
 

@@ -32,4 +32,6 @@ jobs:
         if: failure()
         with:
           name: reports-${{ matrix.java }}
-          path: '**/target/surefire-reports'
+          path: |
+            **/target/surefire-reports
+            **/target/test-*.log
