@@ -13,10 +13,9 @@ import dev.holdfast.redis.redisson.RedissonTransport;
 import dev.holdfast.redis.testing.Authority;
 import dev.holdfast.redis.testing.ClientLibrary;
 import dev.holdfast.redis.testing.RedisServer;
+import dev.holdfast.rig.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.MalformedURLException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -55,9 +54,7 @@ class TlsTest {
     @BeforeAll
     static void start() throws IOException {
         authority = new Authority(folder);
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        port = Ports.free();
         if (!System.getProperty("holdfast.redis.server", "usual").equals("usual"))
             throw new TestAbortedException("needs a server that has TLS, and the files of this machine");
         server = RedisServer.start(authority.settings(port).toArray(String[]::new));

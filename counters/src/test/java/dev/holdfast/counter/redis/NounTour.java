@@ -1,5 +1,7 @@
 package dev.holdfast.counter.redis;
 
+import static dev.holdfast.redis.testing.Stages.join;
+
 import dev.holdfast.counter.spi.Bounds;
 import dev.holdfast.counter.spi.IdStore;
 import dev.holdfast.counter.spi.Operation;
@@ -12,10 +14,10 @@ import dev.holdfast.counter.spi.VersionStore;
 import dev.holdfast.counter.spi.WindowStore.Frame;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.testing.RedisServer;
+import dev.holdfast.redis.testing.Stages;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /** Uses every operation of a feature, so that each of its scripts is sent at least once. Requires an empty server. */
@@ -91,7 +93,7 @@ final class NounTour {
         IntStream.range(0, 200)
                 .mapToObj(i -> store.apply(new Request("many" + i, Operation.Add.of(1), Duration.ZERO, null)))
                 .toList()
-                .forEach(NounTour::join);
+                .forEach(Stages::join);
     }
 
     private void useBounded(RedisCounterStore store) {
@@ -177,9 +179,5 @@ final class NounTour {
         join(store.regions().merge("n", "europe", new RegionStore.Merge("", "1 7 0 1 asia\n", true)));
         join(store.regions().add("n", "europe", 3));
         join(store.regions().read("n", "europe"));
-    }
-
-    private static <T> T join(CompletionStage<T> stage) {
-        return stage.toCompletableFuture().orTimeout(20, TimeUnit.SECONDS).join();
     }
 }

@@ -3,6 +3,7 @@ package dev.holdfast.examples.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.holdfast.rig.Ports;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -128,11 +129,8 @@ final class OrderDemoTest {
     }
 
     @Test
-    void unreachableRedisIsToldByItsAddress() throws IOException {
-        int free;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-            free = socket.getLocalPort();
-        }
+    void unreachableRedisIsToldByItsAddress() {
+        int free = Ports.free();
         refusesWithOneLine("--no-page", "--redis", "redis://:secret@127.0.0.1:" + free);
         assertThat(err.toString()).contains("127.0.0.1:" + free).doesNotContain("secret");
     }

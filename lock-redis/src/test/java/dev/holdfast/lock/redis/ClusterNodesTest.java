@@ -1,5 +1,6 @@
 package dev.holdfast.lock.redis;
 
+import static dev.holdfast.redis.testing.Stages.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -25,7 +26,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -73,10 +73,6 @@ class ClusterNodesTest {
         return client;
     }
 
-    private static <T> T await(CompletionStage<T> stage) {
-        return stage.toCompletableFuture().orTimeout(40, TimeUnit.SECONDS).join();
-    }
-
     private static List<String> names(int count) {
         List<String> names = new ArrayList<>();
         for (int i = 0; i < count; i++) names.add("name" + i);
@@ -100,40 +96,40 @@ class ClusterNodesTest {
         Set<RedisServer> used = new LinkedHashSet<>();
         for (String name : names(6)) used.add(CLUSTER.primaryOf(Keys.of(name, "lock")));
         assertThat(used).hasSize(3);
-        MultiLease all = await(client.all(names(6)).acquireAsync());
+        MultiLease all = join(client.all(names(6)).acquireAsync());
         assertThat(all.isHeld()).isTrue();
-        assertThat(await(client().all(names(6)).tryAcquireAsync())).isEmpty();
+        assertThat(join(client().all(names(6)).tryAcquireAsync())).isEmpty();
         all.release();
-        assertThat(await(client().all(names(6)).tryAcquireAsync())).isPresent();
+        assertThat(join(client().all(names(6)).tryAcquireAsync())).isPresent();
     }
 
     @Test
     void inspectionSeesAllNodes() {
         Locks client = client();
-        for (String name : names(60)) await(client.lock(name).acquireAsync());
+        for (String name : names(60)) join(client.lock(name).acquireAsync());
         RedisLeaseStore store = RedisLeaseStore.owning(transport());
         Set<String> found = new LinkedHashSet<>();
         String cursor = "";
         do {
-            NamePage page = await(store.inspector().names(Kind.LOCK, "name", cursor));
+            NamePage page = join(store.inspector().names(Kind.LOCK, "name", cursor));
             found.addAll(page.names());
             cursor = page.next();
         } while (!cursor.isEmpty());
         assertThat(found).containsExactlyInAnyOrderElementsOf(names(60));
         for (int i = 0; i < 3; i++) client();
-        assertThat(await(store.inspector().clients(100)).size()).isGreaterThanOrEqualTo(4);
+        assertThat(join(store.inspector().clients(100)).size()).isGreaterThanOrEqualTo(4);
         store.close();
         Inspector inspector = client().inspector();
-        assertThat(await(inspector.holdersAsync(Kind.LOCK, "name7"))).hasSize(1);
-        assertThat(await(inspector.forceReleaseAsync(Kind.LOCK, "name7", "anna")))
+        assertThat(join(inspector.holdersAsync(Kind.LOCK, "name7"))).hasSize(1);
+        assertThat(join(inspector.forceReleaseAsync(Kind.LOCK, "name7", "anna")))
                 .isTrue();
-        assertThat(await(inspector.holdersAsync(Kind.LOCK, "name7"))).isEmpty();
+        assertThat(join(inspector.holdersAsync(Kind.LOCK, "name7"))).isEmpty();
     }
 
     @Test
     @DisplayName("a crashed writer that waits behind a reader blocks other readers only briefly")
     void aCrashedWriterIsSkipped() {
-        LockLease reading = await(client().readWriteLock("rw").readLock().acquireAsync());
+        LockLease reading = join(client().readWriteLock("rw").readLock().acquireAsync());
         RedisTransport dying = transport();
         Locks dead = Locks.on(RedisLeaseStore.over(dying));
         dead.readWriteLock("rw").writeLock().acquireAsync();
@@ -143,7 +139,7 @@ class ClusterNodesTest {
                         .equals("1"));
         dying.close();
         long began = System.nanoTime();
-        assertThat(await(client().readWriteLock("rw").readLock().acquireAsync()).isHeld())
+        assertThat(join(client().readWriteLock("rw").readLock().acquireAsync()).isHeld())
                 .isTrue();
         System.out.println("E1 in a cluster a dead writer was passed over after "
                 + Duration.ofNanos(System.nanoTime() - began).toMillis() + " ms");
@@ -156,16 +152,16 @@ class ClusterNodesTest {
         LeaseOptions durable = LeaseOptions.defaults().withDurability(Durability.replicas(1, Duration.ofSeconds(10)));
         LeaseOptions impatient = LeaseOptions.defaults().withDurability(Durability.replicas(1, BRIEF));
         Locks client = client();
-        for (String name : names(6)) await(client.lock(name, durable).acquireAsync());
+        for (String name : names(6)) join(client.lock(name, durable).acquireAsync());
         String name = "one-more";
         Locks other = client();
         List<RedisServer> replicas = CLUSTER.replicasOf(CLUSTER.primaryOf(Keys.of(name, "lock")));
         replicas.forEach(RedisServer::freeze);
         try {
             Awaitility.await("nobody confirms").atMost(20, TimeUnit.SECONDS).until(() -> confirming(name) == 0);
-            assertThatThrownBy(() -> await(client.lock(name, impatient).acquireAsync()))
+            assertThatThrownBy(() -> join(client.lock(name, impatient).acquireAsync()))
                     .hasCauseInstanceOf(DurabilityException.class);
-            assertThat(await(other.lock(name).tryAcquireAsync())).isPresent();
+            assertThat(join(other.lock(name).tryAcquireAsync())).isPresent();
         } finally {
             replicas.forEach(RedisServer::thaw);
         }

@@ -1,5 +1,6 @@
 package dev.holdfast.lock.redis;
 
+import static dev.holdfast.redis.testing.Stages.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.lock.LeaseOptions;
@@ -15,9 +16,7 @@ import dev.holdfast.redis.lettuce.LettuceTransport;
 import dev.holdfast.redis.testing.ClockedServer;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -34,9 +33,8 @@ class RedisClockTest {
     private static final LeaseOptions LONG = LeaseOptions.defaults().withDuration(Duration.ofSeconds(10));
 
     /** Much shorter than an hour, and long enough for a busy machine. */
-    private static final long GENEROUS_SECONDS = 40;
-
     private final ClockedServer server = ClockedServer.start();
+
     private final LettuceTransport transport = LettuceTransport.connect(server.uri());
     private final FaultyStore wire = new FaultyStore(RedisLeaseStore.over(transport));
     private final Locks holder = Locks.on(wire);
@@ -55,11 +53,6 @@ class RedisClockTest {
         return locks.lock("job", options).tryAcquire().orElseThrow(() -> new AssertionError("not free"));
     }
 
-    private static <T> T await(CompletionStage<T> stage) {
-        CompletableFuture<T> future = stage.toCompletableFuture();
-        return future.orTimeout(GENEROUS_SECONDS, TimeUnit.SECONDS).join();
-    }
-
     private long remaining() {
         return Long.parseLong(server.command("PTTL", Keys.of("job", "lock")));
     }
@@ -71,7 +64,7 @@ class RedisClockTest {
         CompletionStage<LossCause> lost = lease.whenLost();
         server.setClock(LONG.duration().multipliedBy(2));
         assertThat(remaining()).as("the lock's key is gone").isEqualTo(-2);
-        assertThat(await(lost)).isEqualTo(LossCause.REFUSED);
+        assertThat(join(lost)).isEqualTo(LossCause.REFUSED);
         assertThat(lease.isHeld()).isFalse();
         LockLease next = take(other, LONG);
         assertThat(next.fencingToken()).isGreaterThan(lease.fencingToken());
@@ -90,7 +83,7 @@ class RedisClockTest {
         wire.vanish();
         server.setClock(Duration.ofHours(-1));
         assertThat(remaining()).as("the key alone would stay for an hour").isGreaterThan(3_500_000);
-        LockLease next = await(other.lock("job", SHORT).acquireAsync());
+        LockLease next = join(other.lock("job", SHORT).acquireAsync());
         assertThat(next.fencingToken()).isGreaterThan(lease.fencingToken());
         assertThat(lease.isHeld()).as("the holder's own clock was not set").isFalse();
     }
@@ -104,15 +97,15 @@ class RedisClockTest {
         OwnerId a = new OwnerId("a", 1, Duration.ofMillis(30));
         OwnerId b = new OwnerId("b", 1, Duration.ofMillis(30));
         Duration lease = LONG.duration();
-        await(store.acquire("job", a, lease, false));
+        join(store.acquire("job", a, lease, false));
         for (int i = 0; i < 4; i++) {
             if (i == 2) server.setClock(Duration.ofMillis(millis));
             long sent = System.nanoTime();
             Renewal renewal = new Renewal("job", a, lease, a, i > 0);
             Renewal another = new Renewal("none", a, lease, a, i > 0);
-            assertThat(await(store.renewAll(List.of(renewal, another)).get(0))).isTrue();
+            assertThat(join(store.renewAll(List.of(renewal, another)).get(0))).isTrue();
             // A request of somebody else takes off what the clock was set back by.
-            await(store.acquire("job", b, lease, false));
+            join(store.acquire("job", b, lease, false));
             long left = remaining();
             long passed = (System.nanoTime() - sent) / 1_000_000 + 2;
             assertThat(left).isBetween(lease.toMillis() - passed, lease.toMillis() + 1_000);
@@ -173,7 +166,7 @@ class RedisClockTest {
     @Test
     void theTokenOfAHolderIsKeptWhateverItsPredecessorSays() {
         LockLease lease = take(other, LONG);
-        await(RedisLeaseStore.over(transport).run(LockScripts.KEEP, KeyLayout.LOCK.heldKeys("job"), List.of("60000")));
+        join(RedisLeaseStore.over(transport).run(LockScripts.KEEP, KeyLayout.LOCK.heldKeys("job"), List.of("60000")));
         assertThat(tokenKeptFor().toHours()).isBetween(47L, 48L);
         lease.close();
     }
@@ -195,6 +188,6 @@ class RedisClockTest {
         assertThat(lease.isHeld()).isTrue();
         assertThat(other.lock("job", LONG).tryAcquire()).isEmpty();
         lease.close();
-        assertThat(await(waiter).fencingToken()).isGreaterThan(lease.fencingToken());
+        assertThat(join(waiter).fencingToken()).isGreaterThan(lease.fencingToken());
     }
 }

@@ -1,5 +1,6 @@
 package dev.holdfast.lock.redis;
 
+import static dev.holdfast.redis.testing.Stages.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
@@ -45,29 +46,25 @@ class RedisDurabilityTest {
         return LEASE.withDurability(Durability.replicas(replicas, timeout));
     }
 
-    private static <T> T await(CompletionStage<T> stage) {
-        return stage.toCompletableFuture().orTimeout(40, TimeUnit.SECONDS).join();
-    }
-
     @Test
     @DisplayName("a grant that no replica confirms is not held, and the lock is free again")
     void aGrantThatNoReplicaConfirmsIsNotHeld() {
         CompletionStage<LockLease> waiter =
                 locks.lock("job", replicated(1, Duration.ofMillis(50))).acquireAsync();
-        assertThatThrownBy(() -> await(waiter))
+        assertThatThrownBy(() -> join(waiter))
                 .isInstanceOf(CompletionException.class)
                 .cause()
                 .isInstanceOfSatisfying(DurabilityException.class, failure -> {
                     assertThat(failure.replicas()).isZero();
                     assertThat(failure).hasMessageContaining("0 replicas").hasMessageContaining("not 1 replica");
                 });
-        assertThat(await(locks.lock("job", LEASE).tryAcquireAsync())).isPresent();
-        await(locks.lock("job", LEASE).tryAcquireAsync());
-        assertThatThrownBy(() -> await(locks.semaphore("job", 3)
+        assertThat(join(locks.lock("job", LEASE).tryAcquireAsync())).isPresent();
+        join(locks.lock("job", LEASE).tryAcquireAsync());
+        assertThatThrownBy(() -> join(locks.semaphore("job", 3)
                         .withOptions(replicated(1, Duration.ofMillis(50)))
                         .acquireAsync(2)))
                 .hasCauseInstanceOf(DurabilityException.class);
-        assertThat(await(locks.semaphore("job", 3).tryAcquireAsync(3))).isPresent();
+        assertThat(join(locks.semaphore("job", 3).tryAcquireAsync(3))).isPresent();
     }
 
     @Test
@@ -80,7 +77,7 @@ class RedisDurabilityTest {
                 .atMost(20, TimeUnit.SECONDS)
                 .until(() -> server.command("CLIENT", "LIST").contains("cmd=wait"));
         for (int i = 0; i < 20; i++)
-            await(await(locks.lock("other", LEASE).acquireAsync()).releaseAsync());
+            join(join(locks.lock("other", LEASE).acquireAsync()).releaseAsync());
         assertThat(waiting).isNotDone();
         assertThat(server.command("EXISTS", "holdfast:{job}:lock")).isEqualTo("1");
         waiting.cancel(false);
@@ -106,12 +103,11 @@ class RedisDurabilityTest {
         try (RedisServer durable = RedisServer.start("--appendonly", "yes");
                 RedisTransport there = ClientLibrary.chosen().connect(durable.uri());
                 Locks client = Locks.on(RedisLeaseStore.over(there))) {
-            assertThat(await(client.lock("job", onDisk).acquireAsync()).isHeld())
-                    .isTrue();
+            assertThat(join(client.lock("job", onDisk).acquireAsync()).isHeld()).isTrue();
         }
-        assertThatThrownBy(() -> await(locks.lock("job", onDisk).acquireAsync()))
+        assertThatThrownBy(() -> join(locks.lock("job", onDisk).acquireAsync()))
                 .as("this one has no file to write")
                 .hasMessageContaining("WAITAOF");
-        assertThat(await(locks.lock("job", LEASE).tryAcquireAsync())).isPresent();
+        assertThat(join(locks.lock("job", LEASE).tryAcquireAsync())).isPresent();
     }
 }

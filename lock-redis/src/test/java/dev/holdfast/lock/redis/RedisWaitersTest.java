@@ -1,5 +1,6 @@
 package dev.holdfast.lock.redis;
 
+import static dev.holdfast.redis.testing.Stages.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.lock.Lease;
@@ -53,12 +54,6 @@ class RedisWaitersTest {
         return client;
     }
 
-    private static <T> T await(CompletionStage<T> stage) {
-        return stage.toCompletableFuture()
-                .orTimeout(GENEROUS_SECONDS, TimeUnit.SECONDS)
-                .join();
-    }
-
     private void awaitQueue(Wanted wanted, int waiters) {
         Awaitility.await("so many wait: " + waiters)
                 .atMost(GENEROUS_SECONDS, TimeUnit.SECONDS)
@@ -74,7 +69,7 @@ class RedisWaitersTest {
     @EnumSource(Wanted.class)
     @DisplayName("the queue positions of clients that wait briefly, again and again, do not drift into the future")
     void queuePositionsDoNotDriftIntoTheFuture(Wanted wanted) {
-        Lease held = await(wanted.ask(client(server.uri()), NAME, LEASE));
+        Lease held = join(wanted.ask(client(server.uri()), NAME, LEASE));
         List<CompletableFuture<Boolean>> waiters = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             Locks waiting = client(server.uri());
@@ -90,7 +85,7 @@ class RedisWaitersTest {
             seen++;
             assertThat(millisLeft(wanted.queue(NAME))).isLessThanOrEqualTo(KEPT);
         }
-        waiters.forEach(each -> assertThat(await(each)).isTrue());
+        waiters.forEach(each -> assertThat(join(each)).isTrue());
         assertThat(seen).as("somebody was seen waiting").isPositive();
         assertThat(latest).as("how far ahead of the server's time, in us").isLessThan(1_000_000);
         awaitQueue(wanted, 0);
@@ -100,7 +95,7 @@ class RedisWaitersTest {
 
     private static boolean comeAndGo(Wanted wanted, Locks client, int rounds) {
         for (int i = 0; i < rounds; i++)
-            if (await(wanted.ask(client, NAME, LEASE, Duration.ofMillis(10))).isPresent()) return false;
+            if (join(wanted.ask(client, NAME, LEASE, Duration.ofMillis(10))).isPresent()) return false;
         return true;
     }
 
@@ -113,7 +108,7 @@ class RedisWaitersTest {
     @EnumSource(Wanted.class)
     @DisplayName("a waiter keeps its place alive, and takes a new one if it was removed")
     void aLiveWaiterKeepsItsPlace(Wanted wanted) {
-        Lease held = await(wanted.ask(client(server.uri()), NAME, LEASE));
+        Lease held = join(wanted.ask(client(server.uri()), NAME, LEASE));
         CompletionStage<? extends Lease> waiter = wanted.ask(client(server.uri()), NAME, LEASE);
         awaitQueue(wanted, 1);
         server.command("PEXPIRE", wanted.queue(NAME), "20000");
@@ -123,21 +118,21 @@ class RedisWaitersTest {
         server.command("DEL", wanted.queue(NAME));
         awaitQueue(wanted, 1);
         held.close();
-        assertThat(await(waiter).isHeld()).isTrue();
+        assertThat(join(waiter).isHeld()).isTrue();
     }
 
     @ParameterizedTest
     @EnumSource(Wanted.class)
     @DisplayName("a waiter leaves the queue after its timeout, even if its first release was lost")
     void aLostReleaseIsRepeated(Wanted wanted) {
-        Lease held = await(wanted.ask(client(server.uri()), NAME, LEASE));
+        Lease held = join(wanted.ask(client(server.uri()), NAME, LEASE));
         try (FaultProxy proxy = new FaultProxy(server)) {
             CompletionStage<? extends Optional<? extends Lease>> waiter =
                     wanted.ask(client(proxy.uri()), NAME, LEASE, Duration.ofMillis(700));
             awaitQueue(wanted, 1);
             proxy.blackhole();
             Optional<? extends Lease> none =
-                    await(waiter.handle((lease, failure) -> lease == null ? Optional.empty() : lease));
+                    join(waiter.handle((lease, failure) -> lease == null ? Optional.empty() : lease));
             assertThat(none).isEmpty();
             assertThat(server.command("ZCARD", wanted.queue(NAME)))
                     .as("the leave was lost")

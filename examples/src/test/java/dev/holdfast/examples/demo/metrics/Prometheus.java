@@ -6,10 +6,9 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.holdfast.examples.common.Workshop;
+import dev.holdfast.rig.Ports;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -65,7 +64,7 @@ final class Prometheus implements AutoCloseable {
         Path file = Files.writeString(directory.resolve("prometheus.yml"), configuration);
         File log = directory.resolve("prometheus.log").toFile();
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
-            int port = freePort();
+            int port = Ports.free();
             Process process = new ProcessBuilder(
                             program.toString(),
                             "--config.file=" + file,
@@ -80,12 +79,6 @@ final class Prometheus implements AutoCloseable {
             prometheus.close();
         }
         throw new IOException("Prometheus does not start: " + Files.readString(log.toPath()));
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-            return socket.getLocalPort();
-        }
     }
 
     private boolean isReady() throws InterruptedException {
