@@ -13,6 +13,8 @@
   <description>Exact counters shared through Redis</description>
 
   <properties>
+    <!-- The tests that wait begin first, and the short ones in memory fill the end. -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
     <forkCount>4</forkCount>
     <holdfast.redisson.phase>test</holdfast.redisson.phase>
     <holdfast.redisson.tests>RedisCounterFaultTest, RedisCounterAclTest, RedisSequencerFaultTest,
