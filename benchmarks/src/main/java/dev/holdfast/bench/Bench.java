@@ -210,9 +210,11 @@ public final class Bench implements Callable<Integer> {
         } catch (IllegalArgumentException noAddress) {
             throw bad("--redis: " + noAddress.getMessage());
         }
-        if (given.hosts().size() != 1 || given.primary() != null) throw bad("--redis must name one server by its host");
-        if (given.tls() && usedDelays().stream().anyMatch(delay -> delay > 0))
-            throw bad("latency cannot be added to a server with TLS: say --delay 0");
+        if (given.plainServer().isEmpty() && usedDelays().stream().anyMatch(delay -> delay > 0))
+            throw bad("latency can be added only to one server over TCP without TLS: say --delay 0");
+        // For the works whose contenders know such addresses.
+        if (given.socket() != null || given.primary() != null) return redis;
+        if (given.hosts().size() > 1) throw bad("--redis must name one server, not a cluster");
         return given.at(given.hosts().get(0));
     }
 

@@ -73,6 +73,13 @@ final class BenchTest {
     }
 
     @Test
+    void sentinelsAreAskedForTheServer() {
+        assertThat(run("--quick", "--only=metrics-1", "--redis=redis-sentinel://127.0.0.1:1/0#main"))
+                .isEqualTo(2);
+        assertThat(err.toString()).containsIgnoringCase("connect");
+    }
+
+    @Test
     void badOptionsAreRefused() {
         assertThat(run("--only=nothing-like-it")).isEqualTo(2);
         assertThat(err.toString()).contains("no work is named nothing-like-it").contains("uncontended-16");

@@ -37,15 +37,20 @@ class AdditionBatcherTest extends ThroughAProxy {
         return new AdditionBatcher(transport, new ScriptRunner(transport));
     }
 
+    /** Holds the replies back and adds to many counters, so that the last additions wait for a shared command. */
+    private List<CompletionStage<Answer>> manyUnanswered(AdditionBatcher additions) {
+        proxy.holdReplies();
+        return IntStream.range(0, MANY)
+                .mapToObj(i -> additions.add("own" + i, 1))
+                .toList();
+    }
+
     @Test
     void aForbiddenCounterFailsNoOther() {
         server.command("ACL", "SETUSER", "clerk", "on", ">secret", "~holdfast:{own*", "&*", "+@all");
         RecordingTransport transport = connect(proxy.uri().replace("//", "//clerk:secret@"));
         AdditionBatcher additions = over(transport);
-        proxy.holdReplies();
-        List<CompletionStage<Answer>> own = IntStream.range(0, MANY)
-                .mapToObj(i -> additions.add("own" + i, 1))
-                .toList();
+        List<CompletionStage<Answer>> own = manyUnanswered(additions);
         CompletionStage<Answer> forbidden = additions.add("foreign", 1);
         proxy.pass();
         assertThat(failure(forbidden)).isInstanceOf(BackendUnavailableException.class);
@@ -60,10 +65,7 @@ class AdditionBatcherTest extends ThroughAProxy {
         server.command("SET", "holdfast:{large}:count", Long.toString(1L << 60));
         RecordingTransport transport = connect(proxy.uri().replace("//", "//clerk:secret@"));
         AdditionBatcher additions = over(transport);
-        proxy.holdReplies();
-        List<CompletionStage<Answer>> own = IntStream.range(0, MANY)
-                .mapToObj(i -> additions.add("own" + i, 1))
-                .toList();
+        List<CompletionStage<Answer>> own = manyUnanswered(additions);
         additions.add("large", delta);
         proxy.pass();
         assertThat(own).allSatisfy(each -> assertThat(join(each)).isEqualTo(new Answer.Done(1, true)));
@@ -73,10 +75,7 @@ class AdditionBatcherTest extends ThroughAProxy {
     @Test
     void anErrorAfterTheScriptHasRunMakesNobodyCountTwice() {
         AdditionBatcher additions = over(new FailingAfterwards(connect(proxy.uri())));
-        proxy.holdReplies();
-        List<CompletionStage<Answer>> all = IntStream.range(0, MANY)
-                .mapToObj(i -> additions.add("own" + i, 1))
-                .toList();
+        List<CompletionStage<Answer>> all = manyUnanswered(additions);
         proxy.pass();
         assertThat(failure(all.get(MANY - 1))).hasMessageContaining("backend");
         assertThat(server.command("GET", "holdfast:{own" + (MANY - 1) + "}:count"))
