@@ -34,8 +34,9 @@
 
   <modules>
     <module>bom</module>
-    <module>rig</module>
+    <module>tools/rig</module>
     <module>lock-core</module>
+    <module>redis-transport</module>
     <module>lock-redis</module>
     <module>counters</module>
     <module>holdfast</module>
@@ -47,7 +48,8 @@
     <module>examples/kafka</module>
     <module>cli</module>
     <module>examples</module>
-    <module>benchmarks</module>
+    <module>tools/check</module>
+    <module>tools/benchmarks</module>
   </modules>
 
   <properties>
@@ -120,14 +122,18 @@
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><version>2.0.5</version></dependency>
+      <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><version>4.53.0</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>3.27.7</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>4.4.0</version></dependency>
       <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><version>9.11.1</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>1.5.0</version></dependency>
 
       <dependency><groupId>dev.holdfast</groupId><artifactId>holdfast-rig</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.holdfast</groupId><artifactId>holdfast-rig</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>dev.holdfast</groupId><artifactId>holdfast-lock-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.holdfast</groupId><artifactId>holdfast-lock-core</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
+      <dependency><groupId>dev.holdfast</groupId><artifactId>holdfast-redis-transport</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.holdfast</groupId><artifactId>holdfast-redis-transport</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>dev.holdfast</groupId><artifactId>holdfast-lock-redis</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.holdfast</groupId><artifactId>holdfast-lock-redis</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>dev.holdfast</groupId><artifactId>holdfast-counters</artifactId><version>${project.version}</version></dependency>
@@ -135,6 +141,8 @@
       <dependency><groupId>dev.holdfast</groupId><artifactId>holdfast</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.holdfast</groupId><artifactId>holdfast-test</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>dev.holdfast</groupId><artifactId>holdfast-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.holdfast</groupId><artifactId>holdfast-examples</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>dev.holdfast</groupId><artifactId>holdfast-examples</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
     </dependencies>
   </dependencyManagement>
 

@@ -80,7 +80,6 @@
       <!-- Not selenium-java: it drags in every other browser's driver. -->
       <groupId>org.seleniumhq.selenium</groupId>
       <artifactId>selenium-chrome-driver</artifactId>
-      <version>4.53.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -99,6 +98,17 @@
       </resource>
     </resources>
     <plugins>
+      <plugin>
+        <!-- The browser, for the tests of the check. -->
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>
         <executions>

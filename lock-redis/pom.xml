@@ -10,7 +10,7 @@
 
   <artifactId>holdfast-lock-redis</artifactId>
   <name>Holdfast :: lock-redis</name>
-  <description>Leases kept in Redis, and the transports that carry the scripts</description>
+  <description>Locks, semaphores and their leases, kept in Redis</description>
 
   <properties>
     <!-- The longest tests, of faults in connections, begin first, and nothing waits for them at the end. -->
@@ -18,8 +18,8 @@
     <forkCount>7</forkCount>
     <holdfast.redisson.phase>test</holdfast.redisson.phase>
     <!-- Connections, and one contract of each kind. -->
-    <holdfast.redisson.tests>RedisConnectTest, RedisSwitchOverTest, RedisWithoutHelloTest, RedisReplicaAddressTest, RedisSentinelTest,
-      RedisCredentialsTest, RedisMeteredTest, RedisStoreFaultTest, RedisNamespaceTest, RedisAclTest,
+    <holdfast.redisson.tests>RedisConnectTest, RedisWithoutHelloTest, RedisReplicaAddressTest, RedisSentinelTest,
+      RedisMeteredTest, RedisStoreFaultTest, RedisNamespaceTest, RedisAclTest,
       RedisContracts$LeaseStore, RedisContracts$Lock, RedisContracts$ReadWrite, RedisContracts$LockListener</holdfast.redisson.tests>
   </properties>
 
@@ -29,35 +29,39 @@
       <artifactId>holdfast-lock-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.holdfast</groupId>
+      <artifactId>holdfast-redis-transport</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.lettuce</groupId>
       <artifactId>lettuce-core</artifactId>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <!-- Lettuce uses it where applications have it. -->
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-epoll</artifactId>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.redisson</groupId>
       <artifactId>redisson</artifactId>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>redis.clients</groupId>
       <artifactId>jedis</artifactId>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.github.resilience4j</groupId>
       <artifactId>resilience4j-circuitbreaker</artifactId>
-      <optional>true</optional>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.holdfast</groupId>
@@ -67,6 +71,18 @@
     <dependency>
       <groupId>dev.holdfast</groupId>
       <artifactId>holdfast-lock-core</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.holdfast</groupId>
+      <artifactId>holdfast-redis-transport</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.holdfast</groupId>
+      <artifactId>holdfast-rig</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -20,16 +20,16 @@ jobs:
           - verify -Ptopologies
           - verify -Pcontainers
           - verify -Pdemo
-          - surefire:test -pl lock-redis,counters -Dholdfast.redis.transport=redisson
-          - surefire:test -pl lock-redis,counters -Dholdfast.redis.transport=jedis
+          - surefire:test -pl redis-transport,lock-redis,counters -Dholdfast.redis.transport=redisson
+          - surefire:test -pl redis-transport,lock-redis,counters -Dholdfast.redis.transport=jedis
           # What Spring Boot 3.5, 4.0, 4.1 and 4.2 manage.
-          - surefire:test -pl lock-redis,counters -Dholdfast.redis.transport=jedis -Djedis.version=6.0.0
-          - surefire:test -pl lock-redis,counters -Dholdfast.redis.transport=jedis -Djedis.version=7.0.0
-          - surefire:test -pl lock-redis,counters -Dholdfast.redis.transport=jedis -Djedis.version=7.4.1
-          - surefire:test -pl lock-redis,counters,holdfast -Dlettuce.version=6.6.0.RELEASE -Dnetty.version=4.1.118.Final -Dreactor.version=3.6.6
-          - surefire:test -pl lock-redis,counters,holdfast -Dlettuce.version=6.8.2.RELEASE -Dnetty.version=4.1.125.Final -Dreactor.version=3.6.6
-          - surefire:test -pl lock-redis,counters,holdfast -Dlettuce.version=7.5.2.RELEASE -Dreactor.version=3.6.6
-          - surefire:test -pl lock-redis,counters,holdfast -Dlettuce.version=7.8.0.RELEASE
+          - surefire:test -pl redis-transport,lock-redis,counters -Dholdfast.redis.transport=jedis -Djedis.version=6.0.0
+          - surefire:test -pl redis-transport,lock-redis,counters -Dholdfast.redis.transport=jedis -Djedis.version=7.0.0
+          - surefire:test -pl redis-transport,lock-redis,counters -Dholdfast.redis.transport=jedis -Djedis.version=7.4.1
+          - surefire:test -pl redis-transport,lock-redis,counters,holdfast -Dlettuce.version=6.6.0.RELEASE -Dnetty.version=4.1.118.Final -Dreactor.version=3.6.6
+          - surefire:test -pl redis-transport,lock-redis,counters,holdfast -Dlettuce.version=6.8.2.RELEASE -Dnetty.version=4.1.125.Final -Dreactor.version=3.6.6
+          - surefire:test -pl redis-transport,lock-redis,counters,holdfast -Dlettuce.version=7.5.2.RELEASE -Dreactor.version=3.6.6
+          - surefire:test -pl redis-transport,lock-redis,counters,holdfast -Dlettuce.version=7.8.0.RELEASE
           - surefire:test -pl spring -Dholdfast.spring-boot=3.5.16
           - surefire:test -pl spring -Dholdfast.spring-boot=4.0.10
           - surefire:test -pl spring -Dholdfast.spring-boot=4.1.3

@@ -27,5 +27,5 @@ module dev.holdfast.counter {
 
     // The script loader reads the .lua files beside the store.
     opens dev.holdfast.counter.redis to
-            dev.holdfast.lock.redis;
+            dev.holdfast.redis;
 }

@@ -30,6 +30,7 @@ module dev.holdfast.lock {
     exports dev.holdfast.lock.internal to
             dev.holdfast.counter,
             dev.holdfast.lock.redis,
+            dev.holdfast.redis,
             dev.holdfast.spring,
             dev.holdfast.testing;
 }

@@ -39,7 +39,7 @@ class PublishingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"lock-redis", "counters"})
+    @ValueSource(strings = {"redis-transport", "lock-redis", "counters"})
     void nativeImagesContainEveryScript(String module) throws IOException {
         Path resources = TOP.resolve(module).resolve("src/main/resources");
         List<String> globs = found(

@@ -26,14 +26,11 @@ final class ExamplesArchitectureTest {
             .doNotHaveSimpleName("Sweep")
             .and()
             .doNotHaveSimpleName("Workshop")
-            .and()
-            .resideOutsideOfPackage("..check..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("dev.holdfast.redis..", "dev.holdfast.lock.redis..", "io.lettuce..")
             .because("an application needs nothing but the facade, or to meter what is below; the races also sweep a"
-                    + " server of somebody else, addresses are shown without passwords, and the check runs locks that"
-                    + " people write themselves");
+                    + " server of somebody else, and addresses are shown without passwords");
 
     @ArchTest
     static final ArchRule micrometerIsForMetricsOnly = noClasses()

@@ -1,8 +1,5 @@
 package dev.holdfast.redis;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -49,8 +46,8 @@ public final class Script {
 
     /**
      * Loads files from the package of {@code anchor} and joins them: preludes first, the script that uses them last. A line
-     * {@code --+ part.lua other.lua} in a file is replaced by these files. In a named module that package has to be open to
-     * this module.
+     * {@code --+ part.lua other.lua} in a file is replaced by these files. In a named module the package need not be
+     * open.
      *
      * @param anchor a class in the package of the files
      * @param files file names, in the order in which they are joined
@@ -59,7 +56,7 @@ public final class Script {
      */
     public static Script load(Class<?> anchor, String... files) {
         if (files.length == 0) throw new IllegalArgumentException("files must name at least one script");
-        for (String file : files) if (anchor.getResource(file) == null) throw missing(anchor, file);
+        for (String file : files) if (!Resources.exists(anchor, file)) throw missing(anchor, file);
         return new Script(files[files.length - 1], new Text(anchor, files), Role.USUAL);
     }
 
@@ -229,8 +226,7 @@ public final class Script {
     }
 
     private static IllegalArgumentException missing(Class<?> anchor, String file) {
-        return new IllegalArgumentException(
-                "no script " + file + " beside " + anchor.getName() + " that module dev.holdfast.lock.redis may read");
+        return new IllegalArgumentException("no script " + file + " beside " + anchor.getName());
     }
 
     /** What follows the first line. Files are read when it is first needed: programs run few of the scripts that they load. */
@@ -274,12 +270,7 @@ public final class Script {
         }
 
         private String read(String file) {
-            try (InputStream in = anchor.getResourceAsStream(file)) {
-                if (in == null) throw missing(anchor, file);
-                return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-            } catch (IOException e) {
-                throw new UncheckedIOException("cannot read script " + file, e);
-            }
+            return Resources.read(anchor, file).orElseThrow(() -> missing(anchor, file));
         }
     }
 

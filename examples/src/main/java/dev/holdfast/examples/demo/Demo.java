@@ -1,6 +1,5 @@
 package dev.holdfast.examples.demo;
 
-import dev.holdfast.examples.check.CheckCommand;
 import dev.holdfast.examples.common.DemoException;
 import dev.holdfast.examples.races.RacesCommand;
 import java.io.PrintWriter;
@@ -17,15 +16,19 @@ public final class Demo {
     private Demo() {}
 
     public static void main(String[] args) {
-        // Log lines of the libraries would break the progress bar. The demo itself reports what matters.
-        Logger.getLogger("").setLevel(Level.OFF);
-        System.exit(commandLine().execute(args));
+        run(args);
     }
 
-    static CommandLine commandLine() {
-        CommandLine commandLine = new CommandLine(new OrderDemo())
-                .addSubcommand(new RacesCommand())
-                .addSubcommand(new CheckCommand());
+    /** Runs the demo with the subcommands of other modules, and exits the JVM. */
+    public static void run(String[] args, Object... subcommands) {
+        // Log lines of the libraries would break the progress bar. The demo itself reports what matters.
+        Logger.getLogger("").setLevel(Level.OFF);
+        System.exit(commandLine(subcommands).execute(args));
+    }
+
+    static CommandLine commandLine(Object... subcommands) {
+        CommandLine commandLine = new CommandLine(new OrderDemo()).addSubcommand(new RacesCommand());
+        for (Object subcommand : subcommands) commandLine.addSubcommand(subcommand);
         commandLine.registerConverter(Charset.class, Demo::encoding);
         commandLine.setParameterExceptionHandler((bad, args) ->
                 refuse(bad.getCommandLine(), reason(bad) + " (see " + name(bad.getCommandLine()) + " --help)"));

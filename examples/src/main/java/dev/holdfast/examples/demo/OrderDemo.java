@@ -52,6 +52,7 @@ import picocli.CommandLine.Option;
             "  ./demo --sentinel --kill-node",
             "  ./demo --cluster --kill-node --seconds 40",
             "  ./demo --workers 5 --seconds 60 --redis redis://localhost",
+            "  ./demo check               (the guarantees, under faults; see ./demo check --help)",
             "  ./demo bench --quick       (what it costs, beside other libraries; see ./demo bench --help)"
         })
 final class OrderDemo extends DemoCommand {

@@ -185,7 +185,7 @@ final class RacesPageTest {
 
     @Test
     void everyTypeItNamesIsThere() throws IOException {
-        String main = Stream.of("lock-core", "lock-redis", "counters", "holdfast", "examples")
+        String main = Stream.of("lock-core", "redis-transport", "lock-redis", "counters", "holdfast", "examples")
                 .flatMap(module -> types(file().resolveSibling("../" + module + "/src/main/java")))
                 .collect(Collectors.joining("\n", "\n", "\n"));
         String prose = JAVA.matcher(page()).replaceAll("");

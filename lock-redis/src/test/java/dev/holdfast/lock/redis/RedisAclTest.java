@@ -15,6 +15,7 @@ import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.Script;
 import dev.holdfast.redis.ServerTraits;
 import dev.holdfast.redis.testing.ClientLibrary;
+import dev.holdfast.redis.testing.LuaCommands;
 import dev.holdfast.redis.testing.RecordingTransport;
 import dev.holdfast.redis.testing.RecordingTransport.Sent;
 import dev.holdfast.redis.testing.RedisServer;
@@ -62,7 +63,7 @@ class RedisAclTest {
         List<Script> scripts = sent.stream().map(Sent::script).toList();
         assertThat(SecurityPage.commands(feature))
                 .as("docs/security.md, commands for " + feature)
-                .isEqualTo(SecurityPage.commands(scripts, new ServerTraits("7.0", true, true)));
+                .isEqualTo(LuaCommands.of(scripts, new ServerTraits("7.0", true, true)));
         assertThat(SecurityPage.keys(feature))
                 .as("docs/security.md, keys for " + feature)
                 .isEqualTo(sent.stream()

@@ -1,8 +1,11 @@
 package dev.holdfast.redis.testing;
 
+import dev.holdfast.redis.Script;
+import dev.holdfast.redis.ServerTraits;
 import io.lettuce.core.protocol.CommandType;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +22,7 @@ import java.util.stream.Collectors;
  *
  * <p>Assumes that scripts write command names in capitals and in full, and define functions only at the top level.
  */
-final class LuaCommands {
+public final class LuaCommands {
 
     private static final Pattern TOKEN = Pattern.compile("'(?:[^'\\\\]|\\\\.)*'|[A-Za-z_]\\w*|\\S");
     private static final Set<String> OPENING = Set.of("function", "if", "do", "repeat");
@@ -87,5 +90,13 @@ final class LuaCommands {
         boolean isContainer = word.equals("PUBSUB") || word.equals("CLUSTER") || word.equals("CLIENT");
         String sub = isContainer ? "|" + behind.get(1).replace("'", "") : "";
         found.add((word + sub).toLowerCase(java.util.Locale.ROOT));
+    }
+
+    /** The commands that these scripts can run. */
+    public static SortedSet<String> of(Collection<Script> scripts, ServerTraits server) {
+        return scripts.stream()
+                .distinct()
+                .flatMap(script -> of(script.text(server)).stream())
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 }

@@ -58,7 +58,7 @@ import picocli.CommandLine.Spec;
             "  ./demo bench --quick --out docs/performance.md",
             "  ./demo bench --quick --only one-lock --only jvms-1-0ms",
             "  ./demo bench --render docs/performance/figures.json --out docs/performance.md",
-            "  java -cp benchmarks/target/holdfast-bench.jar org.openjdk.jmh.Main -h"
+            "  java -cp tools/benchmarks/target/holdfast-bench.jar org.openjdk.jmh.Main -h"
         })
 public final class Bench implements Callable<Integer> {
 

@@ -25,7 +25,7 @@ import org.openjdk.jmh.annotations.Warmup;
  * Single calls by JMH, each library in a separate JVM. {@code ./demo bench} lets the libraries take turns instead. This is a
  * second opinion on its results for threads of one JVM, and {@code -prof gc} adds the allocation of each call.
  *
- * <pre>{@code java -cp benchmarks/target/holdfast-bench.jar org.openjdk.jmh.Main -t 16 -p subject=SPRING,HOLDFAST -p use=LOCK}</pre>
+ * <pre>{@code java -cp tools/benchmarks/target/holdfast-bench.jar org.openjdk.jmh.Main -t 16 -p subject=SPRING,HOLDFAST -p use=LOCK}</pre>
  *
  * <p>It starts a server, or uses the one that {@code -jvmArgs -Dbench.redis=URI} names.
  */

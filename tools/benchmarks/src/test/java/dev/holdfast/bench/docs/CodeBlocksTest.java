@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class CodeBlocksTest {
 
-    private static final Path TOP = Path.of("").toAbsolutePath().getParent();
+    private static final Path TOP = Path.of("../..").toAbsolutePath().normalize();
 
     /** These have tests of their own, which do more with their code: {@code ReadmeTest}, {@code RacesPageTest} and {@code
      * TestingPageTest}. */

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 final class MigrationPageTest {
 
-    private static final Path PAGE = Path.of("../docs/migration.md");
+    private static final Path PAGE = Path.of("../../docs/migration.md");
     private static final Path SOURCES = Path.of("src/test/java");
 
     /** What a method does by the other library, and what by this one; the rest of it tidies up. */

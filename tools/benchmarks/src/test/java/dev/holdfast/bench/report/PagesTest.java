@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class PagesTest {
 
-    private static final Path DOCS = Path.of("").toAbsolutePath().resolveSibling("docs");
+    private static final Path DOCS = Path.of("../../docs").toAbsolutePath().normalize();
 
     @TempDir
     Path directory;

@@ -1,7 +1,5 @@
 package dev.holdfast.redis.testing;
 
-import dev.holdfast.redis.Script;
-import dev.holdfast.redis.ServerTraits;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -74,14 +72,6 @@ public final class SecurityPage {
     /** The key patterns that a feature's line permits. */
     public static SortedSet<String> keys(String feature) {
         return starting("~", rights(feature));
-    }
-
-    /** The commands that these scripts can run. */
-    public static SortedSet<String> commands(Collection<Script> scripts, ServerTraits server) {
-        return scripts.stream()
-                .distinct()
-                .flatMap(script -> LuaCommands.of(script.text(server)).stream())
-                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private static SortedSet<String> starting(String sign, List<String> rules) {

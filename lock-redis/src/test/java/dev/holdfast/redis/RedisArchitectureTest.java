@@ -18,7 +18,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @AnalyzeClasses(
         packages = {"dev.holdfast.redis", "dev.holdfast.lock.redis"},
@@ -119,9 +120,10 @@ class RedisArchitectureTest {
             .callMethod(Thread.class, "sleep", long.class);
 
     /** Checks what the byte code does not show: {@code synchronized} blocks, and Lua in strings. */
-    @Test
-    void noSynchronizedBlocksAndNoLuaInJava() throws IOException {
-        try (Stream<Path> sources = Files.walk(Path.of("src/main/java"))) {
+    @ParameterizedTest
+    @ValueSource(strings = {"../redis-transport/src/main/java", "src/main/java"})
+    void noSynchronizedBlocksAndNoLuaInJava(Path folder) throws IOException {
+        try (Stream<Path> sources = Files.walk(folder)) {
             List<Path> files =
                     sources.filter(file -> file.toString().endsWith(".java")).toList();
             assertThat(files).hasSizeGreaterThan(10);

@@ -1,0 +1,5 @@
+package dev.holdfast.lock.redis;
+
+import dev.holdfast.lock.architecture.ExportedApiTest;
+
+class LockRedisExportedApiTest extends ExportedApiTest {}
