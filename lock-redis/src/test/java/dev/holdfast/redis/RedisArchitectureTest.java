@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
@@ -23,8 +24,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @AnalyzeClasses(
         packages = {"dev.holdfast.redis", "dev.holdfast.lock.redis"},
-        importOptions = ImportOption.DoNotIncludeTests.class)
+        importOptions = {ImportOption.DoNotIncludeTests.class, RedisArchitectureTest.NoTestJars.class})
 class RedisArchitectureTest {
+
+    /** The test jars of the rig and of the transports have classes in these packages. */
+    static final class NoTestJars implements ImportOption {
+        @Override
+        public boolean includes(Location location) {
+            return !location.contains("-tests.jar");
+        }
+    }
 
     @ArchTest
     static final ArchRule lettuceStaysInItsPackage = noClasses()
