@@ -6,6 +6,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.holdfast.lock.architecture.OneWayToBlock;
+import dev.holdfast.lock.architecture.OneWayToLog;
 
 @AnalyzeClasses(packages = "dev.holdfast", importOptions = ArchitectureTest.ThisModule.class)
 class ArchitectureTest {
@@ -17,6 +18,9 @@ class ArchitectureTest {
             return location.contains("/holdfast/target/classes/");
         }
     }
+
+    @ArchTest
+    static final ArchRule loggingNeverBlocks = OneWayToLog.RULE;
 
     @ArchTest
     static final ArchRule threadsWaitInOneWay = OneWayToBlock.exceptFor();

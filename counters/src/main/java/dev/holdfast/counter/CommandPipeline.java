@@ -5,6 +5,7 @@ import dev.holdfast.counter.spi.Answer;
 import dev.holdfast.counter.spi.Request;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
@@ -51,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommandPipeline {
 
-    private static final System.Logger LOG = System.getLogger(CommandPipeline.class.getName());
+    private static final System.Logger LOG = AsyncLog.of(CommandPipeline.class.getName());
 
     private final String name;
     private final CounterEngine engine;

@@ -3,6 +3,7 @@ package dev.holdfast.counter;
 import dev.holdfast.counter.spi.Bounds;
 import dev.holdfast.counter.spi.CounterStore;
 import dev.holdfast.counter.spi.Steps;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.DaemonThreads;
 import dev.holdfast.lock.spi.Check;
@@ -192,6 +193,7 @@ public final class Counters implements AutoCloseable {
         engine.steps.close();
         if (ownThreads != null) ownThreads.shutdown();
         timer.close();
+        AsyncLog.flush();
     }
 
     /** The number of counters in use at the moment. */

@@ -6,6 +6,7 @@ import dev.holdfast.counter.spi.ReservationStore.State;
 import dev.holdfast.counter.spi.ReservationStore.Verdict;
 import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.lock.internal.AsyncLog;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** One reservation, as far as this client knows its state. */
 final class DefaultReservation implements Reservation {
 
-    private static final System.Logger LOG = System.getLogger(Reservation.class.getName());
+    private static final System.Logger LOG = AsyncLog.of(Reservation.class.getName());
 
     private final Reservations reservations;
     private final ReservationId id;

@@ -4,6 +4,7 @@ import dev.holdfast.counter.spi.Answer;
 import dev.holdfast.counter.spi.Operation;
 import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.spi.Subscription;
 import java.lang.System.Logger.Level;
 import java.math.BigInteger;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteBehind implements BufferedCounter {
 
-    private static final System.Logger LOG = System.getLogger(BufferedCounter.class.getName());
+    private static final System.Logger LOG = AsyncLog.of(BufferedCounter.class.getName());
     private static final BigInteger LARGEST = BigInteger.valueOf(Long.MAX_VALUE);
     private static final BigInteger SMALLEST = BigInteger.valueOf(Long.MIN_VALUE);
 

@@ -9,6 +9,7 @@ import dev.holdfast.lock.HoldfastException;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
@@ -41,7 +42,7 @@ import java.util.stream.Collectors;
  */
 public final class SagaRunner<C> {
 
-    private static final System.Logger LOG = System.getLogger(SagaRunner.class.getName());
+    private static final System.Logger LOG = AsyncLog.of(SagaRunner.class.getName());
 
     /**
      * Number of parts of the list of unfinished instances, because each part has room for 1 MiB and one writer at a

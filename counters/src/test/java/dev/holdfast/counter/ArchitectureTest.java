@@ -14,6 +14,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 import dev.holdfast.lock.architecture.OneWayToBlock;
+import dev.holdfast.lock.architecture.OneWayToLog;
 import dev.holdfast.lock.architecture.Packages;
 import dev.holdfast.lock.spi.TimeSource;
 
@@ -116,6 +117,9 @@ class ArchitectureTest {
             default -> false;
         };
     }
+
+    @ArchTest
+    static final ArchRule loggingNeverBlocks = OneWayToLog.RULE;
 
     @ArchTest
     static final ArchRule threadsWaitInOneWay = OneWayToBlock.exceptFor();

@@ -12,6 +12,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.holdfast.lock.architecture.OneWayToBlock;
+import dev.holdfast.lock.architecture.OneWayToLog;
 import dev.holdfast.lock.architecture.Packages;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -110,6 +111,9 @@ class RedisArchitectureTest {
 
     @ArchTest
     static final ArchRule noPackageCycles = Packages.withoutCycles();
+
+    @ArchTest
+    static final ArchRule loggingNeverBlocks = OneWayToLog.RULE;
 
     @ArchTest
     static final ArchRule threadsWaitInOneWay = OneWayToBlock.exceptFor("ReplicationWaitQueue", "LazyConnection");

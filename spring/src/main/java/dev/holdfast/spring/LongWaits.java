@@ -3,6 +3,7 @@ package dev.holdfast.spring;
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.inspect.Inspection;
 import dev.holdfast.lock.inspect.Inspector;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.spi.TimeSource;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LongWaits {
 
-    private static final System.Logger LOG = System.getLogger("dev.holdfast.spring");
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.spring");
 
     private static final Duration LONG = Duration.ofSeconds(10);
     private static final Duration PAUSE = Duration.ofSeconds(1);

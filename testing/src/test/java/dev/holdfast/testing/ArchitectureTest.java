@@ -5,9 +5,13 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.holdfast.lock.architecture.OneWayToBlock;
+import dev.holdfast.lock.architecture.OneWayToLog;
 
 @AnalyzeClasses(packages = "dev.holdfast.testing", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
+
+    @ArchTest
+    static final ArchRule loggingNeverBlocks = OneWayToLog.RULE;
 
     @ArchTest
     static final ArchRule threadsWaitInOneWay = OneWayToBlock.exceptFor();

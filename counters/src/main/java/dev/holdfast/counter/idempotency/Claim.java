@@ -6,6 +6,7 @@ import dev.holdfast.counter.spi.ClaimStore.Finished;
 import dev.holdfast.counter.spi.ClaimStore.Mine;
 import dev.holdfast.counter.spi.ClaimStore.Reply;
 import dev.holdfast.counter.spi.Steps;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.spi.TimeSource;
 import java.lang.System.Logger.Level;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Claim {
 
-    private static final System.Logger LOG = System.getLogger(IdempotencyGuard.class.getName());
+    private static final System.Logger LOG = AsyncLog.of(IdempotencyGuard.class.getName());
 
     /** Work that takes longer is logged, because others wait for it, and again whenever its time has doubled. */
     private static final Duration LONG = Duration.ofMinutes(5);

@@ -2,6 +2,7 @@ package dev.holdfast.counter.redis;
 
 import dev.holdfast.counter.spi.RateStore;
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.Script;
@@ -18,7 +19,7 @@ import java.util.stream.LongStream;
  */
 final class RedisRateStore implements RateStore {
 
-    private static final System.Logger LOG = System.getLogger(RateStore.class.getName());
+    private static final System.Logger LOG = AsyncLog.of(RateStore.class.getName());
 
     private static final Script TAKE = Script.load(RedisRateStore.class, "rate_take.lua");
     private static final Script GIVE_BACK =

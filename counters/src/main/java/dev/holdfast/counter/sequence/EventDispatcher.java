@@ -11,6 +11,7 @@ import dev.holdfast.counter.spi.SequenceStore.Kept;
 import dev.holdfast.counter.spi.SequenceStore.Reply;
 import dev.holdfast.counter.spi.SequenceStore.Turn;
 import dev.holdfast.counter.spi.Steps;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.spi.Subscription;
 import java.lang.System.Logger.Level;
@@ -48,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventDispatcher<E> {
 
-    private static final System.Logger LOG = System.getLogger(Sequencer.class.getName());
+    private static final System.Logger LOG = AsyncLog.of(Sequencer.class.getName());
 
     private static final Duration BUSY_PAUSE = Duration.ofSeconds(1);
 

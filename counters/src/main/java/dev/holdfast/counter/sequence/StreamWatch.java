@@ -4,6 +4,7 @@ import dev.holdfast.counter.CounterListener;
 import dev.holdfast.counter.spi.SequenceStore.Backlog;
 import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.spi.Subscription;
 import java.lang.System.Logger.Level;
 import java.lang.ref.WeakReference;
@@ -18,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class StreamWatch {
 
-    private static final System.Logger LOG = System.getLogger(Sequencer.class.getName());
+    private static final System.Logger LOG = AsyncLog.of(Sequencer.class.getName());
 
     /** A sequencer that is closed sooner sends no request. */
     private static final Duration FIRST = Duration.ofSeconds(1);

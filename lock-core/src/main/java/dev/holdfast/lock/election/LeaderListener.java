@@ -1,6 +1,7 @@
 package dev.holdfast.lock.election;
 
 import dev.holdfast.lock.LossCause;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.spi.Check;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -41,7 +42,7 @@ public interface LeaderListener {
      * @param pause the time until this candidate campaigns again; zero if it does not
      */
     default void onFailure(Throwable failure, Duration pause) {
-        System.getLogger(LeaderListener.class.getName())
+        AsyncLog.of(LeaderListener.class.getName())
                 .log(Level.WARNING, "a candidate failed and campaigns again in " + pause, failure);
     }
 

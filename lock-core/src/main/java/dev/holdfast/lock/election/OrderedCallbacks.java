@@ -1,5 +1,6 @@
 package dev.holdfast.lock.election;
 
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.CallbackExecutors;
 import java.lang.System.Logger.Level;
 import java.util.Queue;
@@ -13,7 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 final class OrderedCallbacks {
 
-    private static final System.Logger LOG = System.getLogger(OrderedCallbacks.class.getName());
+    private static final System.Logger LOG = AsyncLog.of(OrderedCallbacks.class.getName());
 
     private final Executor executor;
     private final Queue<Runnable> calls = new ConcurrentLinkedQueue<>();

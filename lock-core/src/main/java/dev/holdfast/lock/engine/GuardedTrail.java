@@ -7,6 +7,7 @@ import dev.holdfast.lock.LockTracer.Trail;
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.internal.AsyncLog;
 import java.lang.System.Logger.Level;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -15,7 +16,7 @@ import java.util.function.Consumer;
 /** Shields the engine from a tracer: its exceptions are logged and dropped. */
 record GuardedTrail(Trail trail, String traceId) implements Trail {
 
-    private static final System.Logger LOG = System.getLogger(GuardedTrail.class.getName());
+    private static final System.Logger LOG = AsyncLog.of(GuardedTrail.class.getName());
 
     static Trail begin(LockTracer tracer, Subject subject) {
         try {

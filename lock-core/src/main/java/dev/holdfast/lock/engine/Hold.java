@@ -6,6 +6,7 @@ import dev.holdfast.lock.LockListener;
 import dev.holdfast.lock.LockTracer;
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.ReleaseOutcome;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.TimeSource;
 import java.lang.System.Logger.Level;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Hold {
 
-    private static final System.Logger LOG = System.getLogger(Hold.class.getName());
+    private static final System.Logger LOG = AsyncLog.of(Hold.class.getName());
 
     final LocalResource resource;
     final StoreLease storeLease;
@@ -234,7 +235,7 @@ final class Hold {
         WeakReference<LeaseHandle> given = leaseObject;
         if (!held || abandoned || given == null || !given.refersTo(null)) return;
         abandoned = true;
-        actions.add(() -> resource.client().callback(this::logAbandoned));
+        actions.add(this::logAbandoned);
         actions.add(() -> resource.client().tellLater(listener -> listener.abandoned(resource.subject())));
     }
 

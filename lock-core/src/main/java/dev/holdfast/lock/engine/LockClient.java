@@ -9,6 +9,7 @@ import dev.holdfast.lock.LockListener.Arrival;
 import dev.holdfast.lock.LockTracer;
 import dev.holdfast.lock.Occupancy;
 import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.Futures;
@@ -57,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LockClient implements GrantListener {
 
-    private static final System.Logger INSPECTION = System.getLogger("dev.holdfast.lock.inspect");
+    private static final System.Logger INSPECTION = AsyncLog.of("dev.holdfast.lock.inspect");
 
     /** Pause before a grant that nobody waits for is released: the release of that owner may be about to be sent anyway. */
     private static final long STRAY_GRANT_PAUSE = Duration.ofMillis(20).toNanos();
@@ -401,6 +402,7 @@ public final class LockClient implements GrantListener {
         subscription.close();
         timers.disarmIfEmpty();
         threads.close();
+        AsyncLog.flush();
     }
 
     boolean isClosed() {

@@ -20,7 +20,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class CallbackExecutors {
 
-    private static final System.Logger LOG = System.getLogger(CallbackExecutors.class.getName());
+    private static final System.Logger LOG = AsyncLog.of(CallbackExecutors.class.getName());
 
     private static final long IDLE_SECONDS = 10;
 

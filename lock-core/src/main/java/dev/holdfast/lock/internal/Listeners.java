@@ -29,7 +29,7 @@ public final class Listeners<L> {
             try {
                 event.accept(listener);
             } catch (Throwable e) {
-                System.getLogger(type.getName()).log(Level.WARNING, "a " + type.getSimpleName() + " failed", e);
+                AsyncLog.of(type.getName()).log(Level.WARNING, "a " + type.getSimpleName() + " failed", e);
             }
         }
     }

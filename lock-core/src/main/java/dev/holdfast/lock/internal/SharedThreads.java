@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class SharedThreads {
 
-    private static final System.Logger LOG = System.getLogger("dev.holdfast.lock");
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.lock");
 
     private static final String OF_REACTOR = "reactor.core.scheduler.NonBlocking";
     private static final String OF_COROUTINES = "kotlinx.coroutines.scheduling.";

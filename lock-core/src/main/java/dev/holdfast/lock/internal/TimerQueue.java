@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TimerQueue {
 
-    private static final System.Logger LOG = System.getLogger(TimerQueue.class.getName());
+    private static final System.Logger LOG = AsyncLog.of(TimerQueue.class.getName());
 
     /** The time that one bucket covers: 2^24 ns, about 17 ms. */
     private static final long BUCKET_NANOS = 1 << 24;

@@ -5,6 +5,7 @@ import dev.holdfast.lock.inspect.Deadlock;
 import dev.holdfast.lock.inspect.Inspection;
 import dev.holdfast.lock.inspect.Inspection.Holder;
 import dev.holdfast.lock.inspect.Inspector;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Kind;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
  */
 final class ClientInspector implements Inspector {
 
-    private static final System.Logger LOG = System.getLogger("dev.holdfast.lock.inspect");
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.lock.inspect");
 
     /** Most clients that are asked for one inspection. */
     private static final int MOST_ASKED = 200;

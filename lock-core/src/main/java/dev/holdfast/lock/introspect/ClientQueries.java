@@ -2,6 +2,7 @@ package dev.holdfast.lock.introspect;
 
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.inspect.Inspector;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.introspect.ClientReport.ProcessInfo;
 import java.lang.System.Logger.Level;
@@ -23,7 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class ClientQueries {
 
-    private static final System.Logger LOG = System.getLogger("dev.holdfast.lock.inspect");
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.lock.inspect");
 
     private final LocalClient self;
     private final SecureRandom chance = new SecureRandom();

@@ -2,6 +2,7 @@ package dev.holdfast.lock.memory;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.HoldfastException;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.spi.Subscription;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class InMemoryState<L> {
 
-    private static final System.Logger LOG = System.getLogger(InMemoryState.class.getName());
+    private static final System.Logger LOG = AsyncLog.of(InMemoryState.class.getName());
 
     private final ReentrantLock mutex = new ReentrantLock();
     private final Map<String, L> clients = new HashMap<>();

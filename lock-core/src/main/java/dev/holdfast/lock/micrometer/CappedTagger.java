@@ -1,5 +1,6 @@
 package dev.holdfast.lock.micrometer;
 
+import dev.holdfast.lock.internal.AsyncLog;
 import java.lang.System.Logger.Level;
 import java.util.HashMap;
 import java.util.Map;
@@ -8,7 +9,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /** Limits the number of different tag values, because a registry keeps the meters of each value for ever. */
 final class CappedTagger implements NameTagger {
 
-    private static final System.Logger LOG = System.getLogger(NameTagger.class.getName());
+    private static final System.Logger LOG = AsyncLog.of(NameTagger.class.getName());
 
     private final NameTagger tagger;
     private final int maxValues;

@@ -2,6 +2,7 @@ package dev.holdfast.lock.micrometer;
 
 import dev.holdfast.lock.LockTracer;
 import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.spi.Check;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("exports") // whoever has a registry reads its module
 public final class LockObservations implements LockTracer {
 
-    private static final System.Logger LOG = System.getLogger(LockObservations.class.getName());
+    private static final System.Logger LOG = AsyncLog.of(LockObservations.class.getName());
 
     private final ObservationRegistry registry;
     private final NameTagger tagger;

@@ -1,6 +1,7 @@
 package dev.holdfast.lock.quorum;
 
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.GrantListener;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Member {
 
-    private static final System.Logger LOG = System.getLogger("dev.holdfast.lock.quorum");
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.lock.quorum");
     private static final long RECONNECT_PAUSE = Duration.ofSeconds(2).toNanos();
 
     private final String label;

@@ -6,6 +6,7 @@ import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.ReleaseOutcome;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Interruptible;
 import dev.holdfast.lock.schedule.RunOutcome.Kind;
 import dev.holdfast.lock.spi.Check;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RunOnce {
 
-    private static final System.Logger LOG = System.getLogger(RunOnce.class.getName());
+    private static final System.Logger LOG = AsyncLog.of(RunOnce.class.getName());
 
     private final DistributedLock lock;
     private final boolean interruptOnLoss;

@@ -101,6 +101,7 @@ class LockCoreArchitectureTest {
                     "dev.holdfast.lock",
                     "dev.holdfast.lock.election",
                     "dev.holdfast.lock.fence",
+                    "dev.holdfast.lock.internal",
                     "dev.holdfast.lock.spi",
                     "dev.holdfast.lock.micrometer",
                     "io.micrometer..",
@@ -136,6 +137,9 @@ class LockCoreArchitectureTest {
             .orShould()
             .dependOnClassesThat()
             .areAssignableTo(ThreadLocalRandom.class);
+
+    @ArchTest
+    static final ArchRule loggingNeverBlocks = OneWayToLog.RULE;
 
     @ArchTest
     static final ArchRule threadsWaitInOneWay = OneWayToBlock.exceptFor();

@@ -1,5 +1,6 @@
 package dev.holdfast.lock.testing;
 
+import dev.holdfast.lock.internal.AsyncLog;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -22,6 +23,7 @@ public final class Logs extends Handler implements AutoCloseable {
 
     /** @param name of the logger; empty for all */
     public static Logs of(String name) {
+        AsyncLog.flush();
         Logs logs = new Logs(Logger.getLogger(name));
         logs.logger.addHandler(logs);
         return logs;
@@ -29,12 +31,12 @@ public final class Logs extends Handler implements AutoCloseable {
 
     /** The messages so far, with their parameters filled in. */
     public List<String> messages() {
-        return entries.stream().map(formatter::formatMessage).toList();
+        return written().stream().map(formatter::formatMessage).toList();
     }
 
     /** As {@link #inFull}, of warnings and worse only. */
     public List<String> warnings() {
-        return entries.stream()
+        return written().stream()
                 .filter(entry -> entry.getLevel().intValue() >= Level.WARNING.intValue())
                 .map(this::inFull)
                 .toList();
@@ -42,7 +44,12 @@ public final class Logs extends Handler implements AutoCloseable {
 
     /** All that a log could show of each entry: also its stack trace, and parameters that the message does not use. */
     public List<String> inFull() {
-        return entries.stream().map(this::inFull).toList();
+        return written().stream().map(this::inFull).toList();
+    }
+
+    private List<LogRecord> written() {
+        AsyncLog.flush();
+        return entries;
     }
 
     private String inFull(LogRecord entry) {
@@ -59,6 +66,7 @@ public final class Logs extends Handler implements AutoCloseable {
 
     @Override
     public void close() {
+        AsyncLog.flush();
         logger.removeHandler(this);
     }
 }

@@ -1,5 +1,6 @@
 package dev.holdfast.lock.redis;
 
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.spi.GrantListener;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.redis.Keys;
@@ -24,7 +25,7 @@ record ClientMessage(String name, OwnerId owner, long number) {
     private static final String WANTED = "wanted ";
     private static final String IN_USE = "used ";
 
-    private static final System.Logger LOG = System.getLogger("dev.holdfast.lock.redis");
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.lock.redis");
 
     private static final Duration LONGER = Duration.ofMillis(200);
 

@@ -2,6 +2,7 @@ package dev.holdfast.lock.redis;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.SemaphoreSizeException;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Copies;
@@ -54,7 +55,7 @@ public final class RedisLeaseStore implements LeaseStore {
      */
     private static final String PREVIOUS_SIZES = "sizes}:permits-size";
 
-    private static final System.Logger LOG = System.getLogger("dev.holdfast.redis");
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.redis");
 
     private static final String NOT_KEPT =
             "Could not set for how long Redis keeps the last fencing token of \"{0}\": {1}."

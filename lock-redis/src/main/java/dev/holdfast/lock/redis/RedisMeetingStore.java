@@ -1,6 +1,7 @@
 package dev.holdfast.lock.redis;
 
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.meeting.MeetingSizeException;
 import dev.holdfast.lock.meeting.MeetingStore;
 import dev.holdfast.lock.spi.Check;
@@ -38,7 +39,7 @@ public final class RedisMeetingStore implements MeetingStore {
             .allowOom()
             .asUpkeep();
 
-    private static final System.Logger LOG = System.getLogger("dev.holdfast.lock.redis");
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.lock.redis");
 
     private final RedisTransport transport;
     private final ScriptRunner scripts;

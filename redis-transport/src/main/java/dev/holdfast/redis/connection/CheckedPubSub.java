@@ -1,5 +1,6 @@
 package dev.holdfast.redis.connection;
 
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Backoff;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.Gaps;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CheckedPubSub implements PubSubConnection {
 
-    private static final System.Logger LOG = System.getLogger("dev.holdfast.redis");
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.redis");
 
     private static final String SCRIPT =
             Script.load(CheckedPubSub.class, "message_echo.lua").text(new ServerTraits("unknown", false, false));

@@ -1,5 +1,6 @@
 package dev.holdfast.redis.connection;
 
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CredentialsSource {
 
-    private static final System.Logger LOG = System.getLogger("dev.holdfast.redis");
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.redis");
 
     /**
      * In milliseconds; for tests. Tokens live for a quarter of an hour or longer, and those who issue them replace them some

@@ -1,5 +1,6 @@
 package dev.holdfast.redis.connection;
 
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.spi.TimeSource;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -12,7 +13,7 @@ import java.util.OptionalLong;
  */
 final class EvictionWatch {
 
-    private static final System.Logger LOG = System.getLogger("dev.holdfast.redis");
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.redis");
 
     /** A server that is used as a cache evicts all the time. */
     private static final long SHORTEST = Duration.ofSeconds(5).toNanos();

@@ -1,6 +1,7 @@
 package dev.holdfast.redis.connection;
 
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.redis.ServerErrors;
 import dev.holdfast.redis.ServerTraits;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServerProbe {
 
-    private static final System.Logger LOG = System.getLogger("dev.holdfast.redis");
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.redis");
 
     private static final ServerTraits UNKNOWN = new ServerTraits("unknown", false, false);
 

@@ -2,6 +2,7 @@ package dev.holdfast.redis.failover;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.ConnectionStatus;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Backoff;
 import dev.holdfast.lock.spi.Copies;
 import dev.holdfast.lock.spi.Subscription;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DeferredTransport implements RedisTransport {
 
-    private static final System.Logger LOG = System.getLogger("dev.holdfast.redis");
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.redis");
 
     private static final ServerTraits UNKNOWN = new ServerTraits("unknown", false, false);
 

@@ -2,6 +2,7 @@ package dev.holdfast.redis.failover;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.ConnectionStatus;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.Failures;
@@ -53,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PrimaryTransport implements RedisTransport {
 
-    private static final System.Logger LOG = System.getLogger("dev.holdfast.redis");
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.redis");
 
     private static final long INTERVAL = Duration.ofMillis(500).toNanos();
     private static final long FAILOVER_INTERVAL = Duration.ofMillis(100).toNanos();

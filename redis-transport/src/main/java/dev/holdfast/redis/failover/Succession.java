@@ -1,5 +1,6 @@
 package dev.holdfast.redis.failover;
 
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.spi.TimeSource;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -18,7 +19,7 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 final class Succession {
 
-    private static final System.Logger LOG = System.getLogger("dev.holdfast.redis");
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.redis");
 
     /** For how long an answer is believed, from the question on. Longer than a question may take. */
     private static final long BELIEF = Duration.ofMillis(1100).toNanos();

@@ -1,6 +1,7 @@
 package dev.holdfast.redis.lettuce;
 
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.redis.Credentials;
@@ -56,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LettuceTransport extends ForwardingTransport {
 
-    private static final System.Logger LOG = System.getLogger("dev.holdfast.redis");
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.redis");
 
     private static final String PLAIN_PASSWORD =
             "The password for Redis at {0} is sent unencrypted: use a rediss: URI.";

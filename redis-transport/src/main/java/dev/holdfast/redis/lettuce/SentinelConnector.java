@@ -1,5 +1,6 @@
 package dev.holdfast.redis.lettuce;
 
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.connection.Address;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SentinelConnector {
 
-    private static final System.Logger LOG = System.getLogger("dev.holdfast.redis");
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.redis");
 
     private SentinelConnector() {}
 

@@ -1,5 +1,6 @@
 package dev.holdfast.redis.lettuce;
 
+import dev.holdfast.lock.internal.AsyncLog;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.CommandListenerWriter;
 import io.lettuce.core.RedisChannelHandler;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Access to the socket of a Lettuce connection, and to options that Lettuce hides. */
 final class Sockets {
 
-    private static final System.Logger LOG = System.getLogger(Sockets.class.getName());
+    private static final System.Logger LOG = AsyncLog.of(Sockets.class.getName());
 
     private Sockets() {}
 

@@ -1,5 +1,6 @@
 package dev.holdfast.redis.micrometer;
 
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.micrometer.FailureKind;
 import dev.holdfast.lock.micrometer.MeterOptions;
@@ -42,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MeteredTransport extends ForwardingTransport {
 
-    private static final System.Logger LOG = System.getLogger(MeteredTransport.class.getName());
+    private static final System.Logger LOG = AsyncLog.of(MeteredTransport.class.getName());
     private static final int MAX_SCRIPTS = 250;
 
     private final Clock clock;

@@ -1,6 +1,7 @@
 package dev.holdfast.redis.redisson;
 
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.ServerErrors;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PrimaryDiscovery {
 
-    private static final System.Logger LOG = System.getLogger("dev.holdfast.redis");
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.redis");
 
     private PrimaryDiscovery() {}
 

@@ -1,6 +1,7 @@
 package dev.holdfast.redis.redisson;
 
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.redis.ForwardingTransport;
@@ -55,7 +56,7 @@ import org.redisson.api.RedissonClient;
  */
 public final class RedissonTransport extends ForwardingTransport {
 
-    private static final System.Logger LOG = System.getLogger("dev.holdfast.redis");
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.redis");
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 

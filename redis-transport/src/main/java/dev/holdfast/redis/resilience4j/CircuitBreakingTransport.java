@@ -2,6 +2,7 @@ package dev.holdfast.redis.resilience4j;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Check;
@@ -59,7 +60,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CircuitBreakingTransport extends ForwardingTransport {
 
-    private static final System.Logger LOG = System.getLogger(CircuitBreakingTransport.class.getName());
+    private static final System.Logger LOG = AsyncLog.of(CircuitBreakingTransport.class.getName());
 
     private final CircuitBreaker breaker;
 
