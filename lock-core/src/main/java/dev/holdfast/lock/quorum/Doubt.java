@@ -37,7 +37,9 @@ record Doubt(String reason, boolean passes) {
             MemberList list = other.list();
             // Who may have forgotten votes may also have forgotten the list.
             if (list == null || !list.abstention().isZero() || list.members().contains(own.id())) continue;
-            boolean isRestarted = member.hasAbstainedSince(asked - memory / 4);
+            boolean isRestarted = member.hasAbstainedShortlyBefore(other, memory / 4);
+            // So soon after a restart every list lacks the server. That says nothing about other clients.
+            if (isRestarted && !other.hasAnsweredSince(asked)) continue;
             return new Doubt(
                     isRestarted
                             ? other + " has not known it for as long as the longest lease"

@@ -1,5 +1,6 @@
 package dev.holdfast.lock.quorum;
 
+import dev.holdfast.lock.internal.ReplyTimeout;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Kind;
@@ -9,7 +10,6 @@ import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.spi.Standing;
 import dev.holdfast.lock.spi.Standing.Holder;
 import dev.holdfast.lock.spi.Standing.Waiter;
-import dev.holdfast.lock.spi.Subscription;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -197,9 +197,9 @@ final class MajorityInspector implements LeaseInspector {
                     })
                     .toCompletableFuture());
         CompletableFuture<Void> all = CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new));
-        Subscription timer = quorum.time.schedule(quorum.timeout().toNanos(), () -> all.complete(null));
+        ReplyTimeout timer = ReplyTimeout.start(quorum.timers, quorum.time, quorum.timeout().toNanos(), () -> all.complete(null));
         return all.thenCompose(done -> {
-            timer.close();
+            timer.cancel();
             return answers.size() >= quorum.majority()
                     ? CompletableFuture.completedFuture(Map.copyOf(answers))
                     : CompletableFuture.failedFuture(BackendUnavailableException.transientFailure(

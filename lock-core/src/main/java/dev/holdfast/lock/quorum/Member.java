@@ -57,6 +57,7 @@ final class Member {
 
     private volatile @Nullable Doubt doubt;
     private volatile boolean keepsNoList;
+    private volatile boolean responsive;
 
     Member(String label, Supplier<? extends LeaseStore> connector, Duration longestLease, TimeSource time) {
         this.label = label;
@@ -112,6 +113,11 @@ final class Member {
         return lastFailure == null && doubt == null && store != null;
     }
 
+    /** Whether it sent its list in time and has not failed since. Its votes need not count. */
+    boolean isResponsive() {
+        return responsive;
+    }
+
     private void voted() {
         if (lastFailure == null) return;
         lastFailure = null;
@@ -127,6 +133,7 @@ final class Member {
     void failed(Throwable failure) {
         Throwable before = lastFailure;
         lastFailure = failure;
+        responsive = false;
         if (closed || before == null || !withoutNumbers(before).equals(withoutNumbers(failure))) return;
         if (loggedFailures.add(withoutNumbers(failure)))
             LOG.log(Level.WARNING, "member {0} of the quorum does not vote: {1}", label, failure.getMessage());
@@ -139,8 +146,12 @@ final class Member {
 
     // ---- the other members
 
-    /** Names the members to this one, and notes what it answers. */
-    CompletionStage<?> introduce(List<String> ids, long now) {
+    /**
+     * Names the members to this one, and notes what it answers.
+     *
+     * @param timeout a reply that takes more nanoseconds does not make the member {@linkplain #isResponsive responsive}
+     */
+    CompletionStage<?> introduce(List<String> ids, long now, long timeout) {
         return tell(store -> store.introduce(ids)).handle((told, failure) -> {
             if (failure == null) {
                 list = told;
@@ -149,6 +160,7 @@ final class Member {
                     abstainedAt = now;
                     failed(abstains(told.abstention()));
                 } else voted();
+                responsive = time.nanos() - now < timeout;
             } else if (Futures.cause(failure) instanceof UnsupportedOperationException) {
                 if (!keepsNoList)
                     LOG.log(
@@ -159,6 +171,7 @@ final class Member {
                             Futures.cause(failure).getMessage());
                 keepsNoList = true;
                 lastFailure = null;
+                responsive = time.nanos() - now < timeout;
             }
             return this;
         });
@@ -187,10 +200,10 @@ final class Member {
         return list != null && listedAt - nanos >= 0;
     }
 
-    /** Whether it may have forgotten votes at this time or later. */
-    boolean hasAbstainedSince(long nanos) {
+    /** Whether it still abstained {@code nanos} before the last list of {@code other} was requested, or later. */
+    boolean hasAbstainedShortlyBefore(Member other, long nanos) {
         Long last = abstainedAt;
-        return last != null && last - nanos >= 0;
+        return last != null && other.listedAt - last <= nanos;
     }
 
     /** Whether the store cannot tell anything of the members. */

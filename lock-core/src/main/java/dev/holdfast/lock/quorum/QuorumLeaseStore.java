@@ -248,6 +248,7 @@ public final class QuorumLeaseStore implements LeaseStore {
         return () -> {
             clients.remove(client, listener);
             quorum.members.forEach(member -> member.unsubscribe(client));
+            if (clients.isEmpty()) quorum.roster.stopPolling();
         };
     }
 
@@ -289,6 +290,7 @@ public final class QuorumLeaseStore implements LeaseStore {
 
         @Override
         public void resumed() {
+            quorum.roster.reconnected();
             listener.resumed();
         }
     }
@@ -330,6 +332,7 @@ public final class QuorumLeaseStore implements LeaseStore {
     @Override
     public void close() {
         quorum.members.forEach(Member::close);
+        quorum.roster.stopPolling();
     }
 
     @Override

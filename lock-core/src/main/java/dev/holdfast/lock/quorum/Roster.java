@@ -1,5 +1,6 @@
 package dev.holdfast.lock.quorum;
 
+import dev.holdfast.lock.internal.ReplyTimeout;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.internal.TimerQueue;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The members are asked when an acquisition finds that the last answers are old. A vote of a server that lost its place
  * is over before another one gets that place, because a place is free only when no client has named its server for longer
  * than the longest lease and the age of these answers together.
+ *
+ * <p>While a member does not count, the members are also polled in the background. So a restarted server is named, and its
+ * place is known here, before it is needed: 1.3 longest leases after the restart, even if the client is idle.
  */
 final class Roster {
 
@@ -46,6 +50,11 @@ final class Roster {
     private final long memory;
 
     private final AtomicReference<@Nullable CompletableFuture<?>> meeting = new AtomicReference<>();
+
+    private final TimerQueue.Timer pollTimer = new TimerQueue.Timer(this::poll);
+
+    /** Polling ends 1.5 longest leases after the last request. */
+    private volatile long pollUntil;
 
     /** The members in the order of all clients. */
     private volatile List<Member> order;
@@ -86,13 +95,38 @@ final class Roster {
         return READY;
     }
 
-    /** Asks the members unless their last answers are new, and waits for nobody. */
+    /** Asks the members unless their last answers are new and give a majority, and waits for nobody. */
     void refresh() {
         Long asked = askedAt;
-        if (asked == null || time.nanos() - asked >= validity / 2) meet();
+        if (asked == null || time.nanos() - asked >= validity / 2 || !hasMajority()) meet();
+    }
+
+    /** A member was reconnected, and may have been restarted: its wait begins with the first request that it gets. */
+    void reconnected() {
+        meet();
+    }
+
+    /** Stops polling until the next request. */
+    void stopPolling() {
+        pollUntil = time.nanos();
+        timers.cancel(pollTimer);
+        timers.disarmIfEmpty();
+    }
+
+    private void poll() {
+        if (isPolling()) askUnlessAsking();
+    }
+
+    private boolean isPolling() {
+        return time.nanos() - pollUntil < 0;
     }
 
     private CompletionStage<?> meet() {
+        pollUntil = time.nanos() + memory + memory / 4;
+        return askUnlessAsking();
+    }
+
+    private CompletionStage<?> askUnlessAsking() {
         CompletableFuture<Boolean> begun = new CompletableFuture<>();
         CompletableFuture<?> present = meeting.compareAndExchange(null, begun);
         if (present != null) return present;
@@ -106,23 +140,25 @@ final class Roster {
      */
     private void ask(CompletableFuture<Boolean> begun, List<String> ids, int rounds) {
         long sent = time.nanos();
-        // Nobody waits for those that did not answer before, unless there is no majority without them.
-        List<Member> awaited =
-                hasMajority() ? members.stream().filter(Member::isAvailable).toList() : members;
+        // Nobody waits for those that did not answer just now, unless there is no majority without them.
+        Long before = askedAt;
+        boolean isKnown = before != null && sent - before < validity + timeout;
+        List<Member> responsive = members.stream().filter(Member::isResponsive).toList();
+        List<Member> awaited = isKnown && responsive.size() >= majority ? responsive : members;
         Map<Member, CompletableFuture<?>> answers = new LinkedHashMap<>();
         for (Member member : members) {
-            CompletableFuture<?> answer = member.introduce(ids, sent).toCompletableFuture();
+            CompletableFuture<?> answer = member.introduce(ids, sent, timeout).toCompletableFuture();
             if (awaited.contains(member)) answers.put(member, answer);
         }
         CompletableFuture<Void> all = CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new));
-        TimerQueue.Timer timer = timers.at(sent + timeout, () -> {
+        ReplyTimeout timer = ReplyTimeout.start(timers, time, timeout, () -> {
             answers.forEach((member, answer) -> {
                 if (!answer.isDone()) member.failed(new OutcomeUnknownException("it does not answer", null));
             });
             all.complete(null);
         });
         all.handle((done, failure) -> {
-                    timers.cancel(timer);
+                    timer.cancel();
                     judge(sent, ids);
                     askedAt = sent;
                     return idsSince(sent);
@@ -130,11 +166,14 @@ final class Roster {
                 .whenComplete((known, failure) -> {
                     boolean hasNew =
                             failure == null && known.stream().anyMatch(id -> !id.isEmpty() && !ids.contains(id));
-                    if (hasNew && rounds > 1) {
+                    boolean wasPaused = failure == null && time.nanos() - sent > validity + timeout;
+                    if ((hasNew || wasPaused) && rounds > 1) {
                         ask(begun, known, rounds - 1);
                         return;
                     }
                     meeting.set(null);
+                    if (isPolling() && !members.stream().allMatch(Member::isAvailable))
+                        timers.set(pollTimer, time.nanos() + validity / 2, 0);
                     if (failure == null) begun.complete(true);
                     else begun.completeExceptionally(failure);
                 });

@@ -1,5 +1,6 @@
 package dev.holdfast.lock.quorum;
 
+import dev.holdfast.lock.internal.ReplyTimeout;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.HoldfastException;
 import dev.holdfast.lock.OutcomeUnknownException;
@@ -65,11 +66,11 @@ final class VoteCounter {
         });
     }
 
-    /** Completes with the result after {@code timeout} at the latest. */
+    /** Completes with the result after {@code timeout} at the latest, not counting a pause of this process. */
     CompletionStage<Result> within(Duration timeout, TimeSource time, TimerQueue timers) {
         if (result.isDone()) return result;
-        TimerQueue.Timer timer = timers.at(time.nanos() + timeout.toNanos(), () -> timeOut(timeout));
-        result.whenComplete((done, failure) -> timers.cancel(timer));
+        ReplyTimeout timer = ReplyTimeout.start(timers, time, timeout.toNanos(), () -> timeOut(timeout));
+        result.whenComplete((done, failure) -> timer.cancel());
         return result;
     }
 

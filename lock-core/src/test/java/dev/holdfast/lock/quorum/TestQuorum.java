@@ -3,12 +3,14 @@ package dev.holdfast.lock.quorum;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockListener;
 import dev.holdfast.lock.Locks;
+import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.memory.InMemoryLeaseStore;
 import dev.holdfast.lock.spi.GrantListener;
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.lock.testing.FaultyStore;
+import dev.holdfast.lock.testing.PausableTime;
 import dev.holdfast.lock.testing.VirtualTime;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -16,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -44,6 +47,9 @@ final class TestQuorum {
         private final Map<String, GrantListener> clients = new HashMap<>();
         InMemoryLeaseStore data = new InMemoryLeaseStore(this);
 
+        /** How long each reply takes. */
+        Duration roundTrip = Duration.ZERO;
+
         /** Sets the server's clock ahead of the others, as if it had always been so. It runs at the same speed. */
         void setClockAhead(Duration by) {
             ahead = by;
@@ -68,8 +74,15 @@ final class TestQuorum {
                         if (operation.getName().equals("asMember")) return proxy;
                         if (operation.getName().equals("subscribe"))
                             clients.put((String) args[0], (GrantListener) args[1]);
-                        return operation.invoke(data.asMember(LONGEST), args);
+                        Object result = operation.invoke(data.asMember(LONGEST), args);
+                        return result instanceof CompletionStage<?> reply && !roundTrip.isZero() ? late(reply) : result;
                     });
+        }
+
+        private <T> CompletionStage<T> late(CompletionStage<T> reply) {
+            CompletableFuture<T> late = new CompletableFuture<>();
+            time.schedule(roundTrip.toNanos(), () -> Futures.forward(reply, late));
+            return late;
         }
 
         @Override
@@ -92,12 +105,13 @@ final class TestQuorum {
     final class Client {
 
         final List<FaultyStore> connections = new ArrayList<>();
+        final PausableTime process = new PausableTime(time);
         final QuorumLeaseStore store;
         final Locks locks;
 
         Client(LockListener listener, int... members) {
             QuorumLeaseStore.Builder builder =
-                    QuorumLeaseStore.builder().longestLease(LONGEST).time(time);
+                    QuorumLeaseStore.builder().longestLease(LONGEST).time(process);
             for (int i : members) {
                 FaultyStore connection = new FaultyStore(servers.get(i).present());
                 builder.member("m" + connections.size(), (LeaseStore) connection);
@@ -105,7 +119,7 @@ final class TestQuorum {
             }
             store = builder.build();
             locks = Locks.builder(store)
-                    .time(time)
+                    .time(process)
                     .callbacks(Runnable::run)
                     .listener(listener)
                     .build();
