@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
         name = "doctor",
         header = "Look for what makes locks fail or get lost.",
         description = {
-            "%nChecks the connection, the version, the clock, eviction, persistence, replicas, the rights of the user, and"
+            "%nChecks the connection, the version, the clock, eviction, persistence, replicas, quorum membership, the rights of the user, and"
                     + " whether threads wait for each other. Changes nothing. Each problem comes with its remedy.%n"
         },
         footer = "%nExit codes: 0 if there is no problem, 1 if there is one.")
@@ -45,7 +45,9 @@ final class DoctorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<Finding> findings = new Doctor(server.connector(), server::connect, InstantSource.system()).examine(user);
+        List<Finding> findings = new Doctor(
+                        server.connector(), server::connect, InstantSource.system(), server.namespace())
+                .examine(user);
         PrintWriter out = ListCommand.output(spec);
         if (json)
             out.println(Json.text(writer -> {

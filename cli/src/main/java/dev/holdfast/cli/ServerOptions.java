@@ -93,10 +93,15 @@ public final class ServerOptions {
      * @throws dev.holdfast.lock.BackendUnavailableException if it is unreachable or refuses
      */
     RedisTransport connect() {
-        String name = Optional.ofNullable(namespace).orElseGet(() -> System.getenv("HOLDFAST_NAMESPACE"));
+        String name = namespace();
         JedisConnector connector = connector();
-        return name == null || name.isBlank()
-                ? connector.open()
-                : NamespacedTransport.in(name).apply(connector.open());
+        return name == null ? connector.open() : NamespacedTransport.in(name).apply(connector.open());
+    }
+
+    /** The namespace of the applications; null if they have none. */
+    @Nullable
+    String namespace() {
+        String name = Optional.ofNullable(namespace).orElseGet(() -> System.getenv("HOLDFAST_NAMESPACE"));
+        return name == null || name.isBlank() ? null : name;
     }
 }

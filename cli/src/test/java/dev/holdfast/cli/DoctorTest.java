@@ -13,6 +13,8 @@ import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.redis.RedisLeaseStore;
 import dev.holdfast.lock.spi.Kind;
+import dev.holdfast.redis.NamespacedTransport;
+import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.connection.ServerUri;
 import dev.holdfast.redis.jedis.JedisTransport;
 import dev.holdfast.redis.jedis.connection.JedisConnector;
@@ -23,10 +25,13 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.LongFunction;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.DefaultJedisClientConfig;
 
 /** Each trouble is made on a server of this test, and {@code holdfast doctor} has to find that one and no other. */
@@ -66,6 +71,33 @@ class DoctorTest {
             assertThat(problem.get("check").getAsString()).isEqualTo(check);
             assertThat(problem.get("text").getAsString()).contains(text);
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "shop"})
+    void showsWhenARestartedQuorumMemberCountsAgain(String namespace) {
+        String key = (namespace.isEmpty() ? "" : namespace + ":") + "holdfast:member";
+        String option = "--namespace=" + namespace;
+        try (RedisServer member = RedisServer.start();
+                RedisTransport transport = JedisTransport.connect(member.uri())) {
+            RedisLeaseStore.over(
+                            namespace.isEmpty()
+                                    ? transport
+                                    : NamespacedTransport.in(namespace).apply(transport))
+                    .asMember(Duration.ofHours(10));
+            assertFinds("quorum", "its votes count in 1", member.uri(), option);
+            List<String> standing = List.of(member.command("GET", key).split(" ", -1));
+            LongFunction<String> startedHoursAgo =
+                    hours -> " " + standing.get(1) + " " + (Long.parseLong(standing.get(2)) - hours * 3_600_000_000L);
+            member.command("SET", key, standing.get(0) + startedHoursAgo.apply(11));
+            assertFinds("quorum", "emptied 11h 00m ago", member.uri(), option);
+            member.command("SET", key, standing.get(0) + startedHoursAgo.apply(13));
+            assertThat(problems(member.uri(), option)).isEmpty();
+            assertThat(Output.of("doctor", "--redis", member.uri(), option).text())
+                    .contains("its votes count");
+            member.command("SET", key, "beforeTheRestart" + startedHoursAgo.apply(13));
+            assertFinds("quorum", "13h 00m after the next request", member.uri(), option);
+        }
     }
 
     @Test
@@ -172,7 +204,7 @@ class DoctorTest {
                 Duration.ofSeconds(2));
         for (Duration ahead : List.of(Duration.ofMinutes(-5), Duration.ofMinutes(5))) {
             InstantSource wrong = () -> InstantSource.system().instant().plus(ahead);
-            List<Finding> problems = new Doctor(connector, connector::open, wrong)
+            List<Finding> problems = new Doctor(connector, connector::open, wrong, null)
                     .examine(null).stream()
                             .filter(each -> each.level() == Level.PROBLEM)
                             .toList();

@@ -21,16 +21,23 @@ public final class Doctor {
     private final JedisConnector connector;
     private final Supplier<RedisTransport> transport;
     private final InstantSource clock;
+    private final String keyPrefix;
 
     /**
      * Prepares to examine what the connector connects to.
      *
      * @param clock the one of this host
+     * @param namespace that of the applications; null if they have none
      */
-    public Doctor(JedisConnector connector, Supplier<RedisTransport> transport, InstantSource clock) {
+    public Doctor(
+            JedisConnector connector,
+            Supplier<RedisTransport> transport,
+            InstantSource clock,
+            @Nullable String namespace) {
         this.connector = connector;
         this.transport = transport;
         this.clock = clock;
+        this.keyPrefix = namespace == null ? "" : namespace + ":";
     }
 
     /**
@@ -63,7 +70,7 @@ public final class Doctor {
             return List.of(Refusal.explain(endpoint.address(), String.valueOf(e.getMessage())));
         }
         try {
-            return new ServerCheck(endpoint.address(), server, clock, user).run();
+            return new ServerCheck(endpoint.address(), server, clock, user, keyPrefix).run();
         } finally {
             server.close();
         }

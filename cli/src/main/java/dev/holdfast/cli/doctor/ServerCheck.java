@@ -6,6 +6,7 @@ import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.redis.ServerTraits;
 import dev.holdfast.redis.connection.Address;
 import dev.holdfast.redis.connection.CommandConnection;
+import dev.holdfast.redis.connection.Redirection;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** All checks of one server. */
@@ -27,18 +29,22 @@ final class ServerCheck {
     private final CommandConnection server;
     private final InstantSource clock;
     private final @Nullable String user;
+    private final String keyPrefix;
     private final List<Finding> findings = new ArrayList<>();
 
     /**
      * Prepares to check one server.
      *
      * @param user whose rights to check; null for the one that is connected
+     * @param keyPrefix the namespace and a colon; empty if there is no namespace
      */
-    ServerCheck(Address address, CommandConnection server, InstantSource clock, @Nullable String user) {
+    ServerCheck(
+            Address address, CommandConnection server, InstantSource clock, @Nullable String user, String keyPrefix) {
         this.address = address;
         this.server = server;
         this.clock = clock;
         this.user = user;
+        this.keyPrefix = keyPrefix;
     }
 
     List<Finding> run() {
@@ -58,7 +64,8 @@ final class ServerCheck {
             version(info);
             role(info);
             eviction(info);
-            persistence(info);
+            // A quorum member needs no persistence.
+            quorum(info).ifPresentOrElse(findings::add, () -> persistence(info));
         }
         rights();
         return findings;
@@ -179,6 +186,18 @@ final class ServerCheck {
                         : "it evicts keys when its memory is full, live locks among them: maxmemory-policy is "
                                 + policy,
                 change("maxmemory-policy", "noeviction") + " A cache belongs on a server of its own."));
+    }
+
+    private Optional<Finding> quorum(ServerInfo info) {
+        try {
+            String standing = String.join("", ask("GET", keyPrefix + QuorumCheck.KEY));
+            List<String> time = ask("TIME");
+            long micros = Long.parseLong(time.get(0)) * 1_000_000 + Long.parseLong(time.get(1));
+            return QuorumCheck.of(standing, info.get("run_id"), micros);
+        } catch (HoldfastException | Redirection e) {
+            // A cluster node is no member, and a user without access to the key is no client of a quorum.
+            return Optional.empty();
+        }
     }
 
     private void persistence(ServerInfo info) {

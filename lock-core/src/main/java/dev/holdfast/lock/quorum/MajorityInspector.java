@@ -1,8 +1,8 @@
 package dev.holdfast.lock.quorum;
 
-import dev.holdfast.lock.internal.ReplyTimeout;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.ReplyTimeout;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.LeaseInspector;
 import dev.holdfast.lock.spi.NamePage;
@@ -197,7 +197,8 @@ final class MajorityInspector implements LeaseInspector {
                     })
                     .toCompletableFuture());
         CompletableFuture<Void> all = CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new));
-        ReplyTimeout timer = ReplyTimeout.start(quorum.timers, quorum.time, quorum.timeout().toNanos(), () -> all.complete(null));
+        ReplyTimeout timer =
+                ReplyTimeout.start(quorum.timers, quorum.time, quorum.timeout().toNanos(), () -> all.complete(null));
         return all.thenCompose(done -> {
             timer.cancel();
             return answers.size() >= quorum.majority()

@@ -44,7 +44,8 @@ import java.util.function.Supplier;
  * <p><b>A member that may have lost votes does not vote</b> until the {@link Builder#longestLease(Duration) longest
  * lease} has passed. This applies after each start of its server, with or without persistence and including the very
  * first one, and after FLUSHALL. The member checks this itself, in the step that grants ({@link LeaseStore#asMember}),
- * so no client has to notice the restart. The log reports such a member, and so does the exception if there is no
+ * so no client has to notice the restart. The other members admit it a little later: leave 1.3 times the longest lease
+ * between two restarts. The log reports such a member, and so does the exception if there is no
  * majority without it.
  *
  * <p><b>Order.</b> For each name one member, the coordinator, keeps the queue of the waiters. Different names have

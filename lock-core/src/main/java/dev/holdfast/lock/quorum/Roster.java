@@ -1,8 +1,8 @@
 package dev.holdfast.lock.quorum;
 
-import dev.holdfast.lock.internal.ReplyTimeout;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.lock.internal.ReplyTimeout;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.MemberList;
 import dev.holdfast.lock.spi.TimeSource;
