@@ -3,6 +3,7 @@
  * dev.holdfast.redis.lettuce.LettuceTransport Lettuce}, {@linkplain dev.holdfast.redis.redisson.RedissonTransport
  * Redisson} or {@linkplain dev.holdfast.redis.jedis.JedisTransport Jedis}.
  */
+@SuppressWarnings("module") // the modules that its last export names are built after it
 module dev.holdfast.redis {
     requires static transitive org.jspecify;
     requires transitive dev.holdfast.lock;
@@ -25,4 +26,7 @@ module dev.holdfast.redis {
     exports dev.holdfast.redis.micrometer;
     exports dev.holdfast.redis.redisson;
     exports dev.holdfast.redis.resilience4j;
+    exports dev.holdfast.redis.internal to
+            dev.holdfast.counter,
+            dev.holdfast.lock.redis;
 }

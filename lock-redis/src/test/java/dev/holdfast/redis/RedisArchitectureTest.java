@@ -107,6 +107,7 @@ class RedisArchitectureTest {
                     "dev.holdfast.lock.internal",
                     "dev.holdfast.lock.redis",
                     "dev.holdfast.redis",
+                    "dev.holdfast.redis.internal",
                     "org.jspecify..");
 
     @ArchTest

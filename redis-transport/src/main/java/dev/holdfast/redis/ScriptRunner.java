@@ -4,6 +4,8 @@ import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Copies;
 import dev.holdfast.lock.spi.TimeSource;
+import dev.holdfast.redis.internal.ErrorReply;
+import dev.holdfast.redis.internal.ErrorReply.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -145,7 +147,8 @@ public final class ScriptRunner {
          * </ul>
          */
         private void failed(Throwable cause) {
-            if (ServerErrors.isOfUnknownFirstLine(cause) || script.isReadOnly() && ServerErrors.isWriteRefusal(cause)) {
+            if (ErrorReply.is(cause, Kind.NO_SHEBANG)
+                    || script.isReadOnly() && ErrorReply.is(cause, Kind.WRITES_STOPPED)) {
                 List<String> args = numbered.subList(0, numbered.size() - 1);
                 Futures.forward(Futures.ask(() -> run(script.withoutShebangLine(), keys, args)), answer);
             } else {

@@ -1,6 +1,6 @@
 package dev.holdfast.cli.doctor;
 
-import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.HoldfastException;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.redis.connection.CommandConnection;
 import java.io.IOException;
@@ -65,7 +65,7 @@ final class Rights {
             String answer;
             try {
                 answer = String.join(" ", Futures.join(server.command(words)));
-            } catch (BackendUnavailableException e) {
+            } catch (HoldfastException e) {
                 answer = String.valueOf(e.getMessage());
             }
             if (!answer.contains("wrong number of arguments")) {

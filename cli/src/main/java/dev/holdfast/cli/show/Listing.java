@@ -8,6 +8,7 @@ import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.LeaseInspector;
 import dev.holdfast.lock.spi.Standing;
 import dev.holdfast.redis.RedisTransport;
+import dev.holdfast.redis.internal.ErrorReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -108,7 +109,7 @@ public final class Listing {
                 entries.add(new Entry(kind, names.get(i), Futures.join(answers.get(i)), Map.of()));
             } catch (BackendUnavailableException e) {
                 // Anybody may create a key that looks like one of a lock.
-                if (!String.valueOf(e.getMessage()).contains("WRONGTYPE")) throw e;
+                if (!ErrorReply.is(e, ErrorReply.Kind.WRONG_TYPE)) throw e;
             }
         }
         return entries;

@@ -1,11 +1,11 @@
 package dev.holdfast.counter.redis;
 
 import dev.holdfast.counter.spi.RateStore;
-import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.Script;
+import dev.holdfast.redis.internal.ErrorReply;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -74,16 +74,10 @@ final class RedisRateStore implements RateStore {
         CompletableFuture<List<String>> answer = new CompletableFuture<>();
         store.run(script, List.of(rate, Keys.of(name, "rate-returned")), args).whenComplete((reply, failure) -> {
             if (failure == null) answer.complete(reply);
-            else if (isMissingRight(Futures.cause(failure))) withFewerRights(script, rate, args, answer);
+            else if (ErrorReply.is(failure, ErrorReply.Kind.NO_PERMISSION)) withFewerRights(script, rate, args, answer);
             else answer.completeExceptionally(Futures.cause(failure));
         });
         return answer;
-    }
-
-    private static boolean isMissingRight(Throwable cause) {
-        return cause instanceof BackendUnavailableException refusal
-                && !refusal.isTransient()
-                && String.valueOf(refusal.getMessage()).contains("NOPERM");
     }
 
     private void withFewerRights(

@@ -1,7 +1,7 @@
 -- counter_add_each.lua: adds a number to each of several counters that keep their expiry and have no session.
 --
 -- KEYS[i]     value    of each counter, see counter_value.lua
--- ARGV[i]     delta    to add to it
+-- ARGV[i]     delta    to add to it; empty to leave it alone, as a probe does
 -- ARGV[last]  request  number to give back
 --
 -- returns  'sum... request'  '-' in place of a sum: nothing was added to this one; counter_add.lua tells the reason
@@ -11,7 +11,7 @@
 
 local sums = {}
 for i, key in ipairs(KEYS) do
-  local sum = redis.pcall('INCRBY', key, ARGV[i])
+  local sum = ARGV[i] == '' and {} or redis.pcall('INCRBY', key, ARGV[i])
   if type(sum) == 'table' then
     sum = '-'
   elseif sum < 9007199254740992 and sum > -9007199254740992 then

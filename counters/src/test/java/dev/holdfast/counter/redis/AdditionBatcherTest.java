@@ -13,12 +13,18 @@ import dev.holdfast.redis.Script;
 import dev.holdfast.redis.ScriptRunner;
 import dev.holdfast.redis.ServerErrors;
 import dev.holdfast.redis.testing.ClientLibrary;
+import dev.holdfast.redis.testing.CommandProxy;
 import dev.holdfast.redis.testing.RecordingTransport;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -82,6 +88,80 @@ class AdditionBatcherTest extends ThroughAProxy {
                 .isEqualTo("1");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"ERR 'EVAL' command keys must in same slot", "CROSSSLOT Keys don't hash to the same slot"})
+    void behindAShardingProxyEachAdditionIsSentAlone(String words) {
+        CommandProxy sharding = closing(CommandProxy.sharding(server, words));
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        RecordingTransport transport = connect(sharding.uri());
+        AdditionBatcher additions = over(new Intercepting(transport, send -> released.thenCompose(now -> send.get())));
+
+        for (int round = 1; round <= 2; round++) {
+            Answer expected = new Answer.Done(round, true);
+            List<CompletionStage<Answer>> all = IntStream.range(0, 500)
+                    .mapToObj(i -> additions.add("own" + i, 1))
+                    .toList();
+            released.complete(null);
+            assertThat(all).allSatisfy(each -> assertThat(join(each)).isEqualTo(expected));
+        }
+        assertThat(transport.sent()).filteredOn(sent -> sent.keys().size() > 1).hasSize(1);
+    }
+
+    @Test
+    void theProbeWritesNothing() {
+        List<CompletionStage<Answer>> all = manyUnanswered(over(connect(proxy.uri())));
+        proxy.pass();
+        all.forEach(each -> join(each));
+
+        assertThat(server.command("DBSIZE")).isEqualTo(Integer.toString(MANY));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void everyAdditionEndsWhenTheConnectionBreaksUnderALongQueue(boolean sharesAlready) {
+        AtomicReference<CompletableFuture<List<String>>> stuck = new AtomicReference<>();
+        AdditionBatcher additions =
+                over(new Intercepting(connect(proxy.uri()), send -> stuck.get() == null ? send.get() : stuck.get()));
+        if (sharesAlready) {
+            List<CompletionStage<Answer>> first = manyUnanswered(additions);
+            proxy.pass();
+            first.forEach(each -> join(each));
+        }
+        stuck.set(new CompletableFuture<>());
+        List<CompletableFuture<Answer>> all = IntStream.range(0, 200_000)
+                .mapToObj(i -> additions.add("views" + i, 1).toCompletableFuture())
+                .toList();
+
+        stuck.get().completeExceptionally(BackendUnavailableException.transientFailure("no connection", null));
+
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> all.stream().allMatch(CompletableFuture::isDone));
+    }
+
+    /** Lets a test decide when and whether a script is sent. */
+    private static final class Intercepting extends ForwardingTransport {
+
+        private final Function<Supplier<CompletionStage<List<String>>>, CompletionStage<List<String>>> decide;
+
+        Intercepting(
+                RedisTransport transport,
+                Function<Supplier<CompletionStage<List<String>>>, CompletionStage<List<String>>> decide) {
+            super(transport);
+            this.decide = decide;
+        }
+
+        @Override
+        public CompletionStage<List<String>> evalsha(Script script, List<String> keys, List<String> args) {
+            return decide.apply(() -> super.evalsha(script, keys, args));
+        }
+
+        @Override
+        protected RedisTransport node(RedisTransport node) {
+            return this;
+        }
+    }
+
     /** As a proxy that runs a shared command, and then reports an error of its own. */
     private static final class FailingAfterwards extends ForwardingTransport {
 
@@ -90,9 +170,10 @@ class AdditionBatcherTest extends ThroughAProxy {
         }
 
         @Override
-        public CompletionStage<List<String>> eval(Script script, List<String> keys, List<String> args) {
+        public CompletionStage<List<String>> evalsha(Script script, List<String> keys, List<String> args) {
             return super.eval(script, keys, args).thenApply(reply -> {
-                if (keys.size() > 1) throw ServerErrors.classify("ERR the backend has timed out");
+                if (keys.size() > 1 && !args.get(0).isEmpty())
+                    throw ServerErrors.classify("ERR the backend has timed out");
                 return reply;
             });
         }

@@ -8,6 +8,7 @@ import dev.holdfast.lock.spi.LeaseStore.Renewal;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.redis.Script;
 import dev.holdfast.redis.Slots;
+import dev.holdfast.redis.internal.ErrorReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -203,7 +204,18 @@ final class LockBatches {
         /** A permanent refusal may concern only one of the names, so each is repeated separately. */
         private void fail(int i, Throwable cause) {
             if (cause instanceof BackendUnavailableException refusal && !refusal.isTransient()) sendAlone(i);
+            else if (ErrorReply.rejectsCommand(cause)) retryAlone(i, cause);
             else answers.get(i).completeExceptionally(cause);
+        }
+
+        /** A sharding proxy rejects the batch in its own words. It may also have run, and released what is not found now. */
+        private void retryAlone(int i, Throwable cause) {
+            Futures.forward(
+                    single.apply(operations.get(i))
+                            .thenCompose(done -> done || script != LockScripts.LEAVE_ALL
+                                    ? CompletableFuture.completedFuture(done)
+                                    : CompletableFuture.failedFuture(cause)),
+                    answers.get(i));
         }
 
         private void sendAlone(int i) {

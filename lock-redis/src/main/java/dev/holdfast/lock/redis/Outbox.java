@@ -8,6 +8,7 @@ import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.Script;
 import dev.holdfast.redis.ScriptRunner;
+import dev.holdfast.redis.internal.ErrorReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -213,6 +214,8 @@ final class Outbox {
             shares = false;
             steps.forEach(this::sendAlone);
         } else {
+            // After an error that may follow execution, only the engine may retry. It then sends each step alone.
+            if (steps.size() > 1 && ErrorReply.rejectsCommand(cause)) shares = false;
             for (Step step : steps) step.answer.completeExceptionally(cause);
         }
     }

@@ -9,6 +9,7 @@ import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.spi.QuorumMember;
 import dev.holdfast.lock.spi.Reply;
 import dev.holdfast.redis.Script;
+import dev.holdfast.redis.internal.ErrorReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -61,7 +62,7 @@ final class RedisMember extends QuorumMember {
         } catch (CompletionException e) {
             if (e.getCause() instanceof BackendUnavailableException known) {
                 // From 7.0 on a replica refuses a script before it starts.
-                if (String.valueOf(known.getMessage()).contains("READONLY")) throw unusable("replica");
+                if (ErrorReply.is(known, ErrorReply.Kind.REPLICA)) throw unusable("replica");
                 throw known.copyForCaller();
             }
             if (e.getCause() instanceof HoldfastException unknown)
@@ -114,7 +115,7 @@ final class RedisMember extends QuorumMember {
     /** Users whose rights end at certain names, and who come from an earlier release, vote all the same. */
     private static Throwable withoutRights(Throwable failure) {
         Throwable cause = Futures.cause(failure);
-        return String.valueOf(cause.getMessage()).contains("NOPERM")
+        return ErrorReply.is(cause, ErrorReply.Kind.NO_PERMISSION)
                 ? new UnsupportedOperationException("its user lacks the right to the key " + PLACES, cause)
                 : cause;
     }

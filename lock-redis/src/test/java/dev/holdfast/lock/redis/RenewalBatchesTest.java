@@ -9,6 +9,7 @@ import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.testing.ClientLibrary;
+import dev.holdfast.redis.testing.CommandProxy;
 import dev.holdfast.redis.testing.RedisServer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -119,5 +120,16 @@ class RenewalBatchesTest {
         } finally {
             server.command("ACL", "SETUSER", "default", "allkeys");
         }
+    }
+
+    @Test
+    void behindAShardingProxyEachLeaseIsRenewedAlone() {
+        List<Renewal> renewals = held(5);
+
+        try (CommandProxy proxy = CommandProxy.sharding(server, "ERR 'EVAL' command keys must in same slot");
+                RedisTransport sharded = ClientLibrary.chosen().connect(proxy.uri(), Duration.ofSeconds(30))) {
+            assertThat(RedisLeaseStore.over(sharded).renewAll(renewals)).allMatch(RenewalBatchesTest::answer);
+        }
+        assertThat(millisLeft(4)).isGreaterThan(LEASE.toMillis());
     }
 }

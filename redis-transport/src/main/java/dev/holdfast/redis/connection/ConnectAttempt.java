@@ -1,10 +1,12 @@
 package dev.holdfast.redis.connection;
 
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.ServerErrors;
+import dev.holdfast.redis.internal.ErrorReply;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -150,6 +152,8 @@ public record ConnectAttempt(
      */
     public RuntimeException toException(@Nullable Throwable failure, String summary) {
         if (failure instanceof BackendUnavailableException known) return reworded(known, summary);
+        if (failure instanceof OutcomeUnknownException && failure.getCause() instanceof ErrorReply reply)
+            return refused(reply.text(), summary);
         if (failure instanceof Error)
             return BackendUnavailableException.permanentFailure(summary + ": " + failure + hint(failure), failure);
         Throwable rootCause = failure;
@@ -186,17 +190,21 @@ public record ConnectAttempt(
                 : text;
     }
 
+    /** Nothing of the application's is sent while connecting, so every error is a refusal. */
     private static RuntimeException refused(String text, String summary) {
         RuntimeException meaning = ServerErrors.classify(text);
         return meaning instanceof BackendUnavailableException unavailable
                 ? reworded(unavailable, summary)
-                : BackendUnavailableException.permanentFailure(summary + ": " + meaning.getMessage(), null);
+                : BackendUnavailableException.permanentFailure(
+                        summary + ": Redis refused: " + ErrorReply.parse(text).text(), null);
     }
 
     private static RuntimeException reworded(BackendUnavailableException meaning, String summary) {
         String message = summary + ": " + meaning.getMessage();
+        // As a direct cause, the reply would pass for the one to a command that waits for this connection.
+        Throwable cause = meaning.getCause() instanceof ErrorReply ? meaning : meaning.getCause();
         return meaning.isTransient()
-                ? BackendUnavailableException.transientFailure(message, meaning.getCause())
-                : BackendUnavailableException.permanentFailure(message, meaning.getCause());
+                ? BackendUnavailableException.transientFailure(message, cause)
+                : BackendUnavailableException.permanentFailure(message, cause);
     }
 }

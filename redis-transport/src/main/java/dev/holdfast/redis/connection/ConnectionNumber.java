@@ -2,6 +2,8 @@ package dev.holdfast.redis.connection;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.redis.internal.ErrorReply;
+import dev.holdfast.redis.internal.ErrorReply.Kind;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -12,6 +14,8 @@ enum ConnectionNumber {
 
     /** Some services refuse all that begins with CLIENT. */
     OF_HELLO("HELLO");
+
+    private static final String NO_ID = "the reply to HELLO has no id";
 
     private final List<String> question;
 
@@ -49,7 +53,7 @@ enum ConnectionNumber {
         // Names and values in turn.
         int name = reply.indexOf("id");
         if (name < 0)
-            throw BackendUnavailableException.permanentFailure("Redis refused: no id in the answer to HELLO", null);
+            throw BackendUnavailableException.permanentFailure(NO_ID, ErrorReply.equivalent(Kind.REFUSED, NO_ID));
         return reply.get(name + 1);
     }
 }

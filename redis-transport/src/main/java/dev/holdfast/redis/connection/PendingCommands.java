@@ -4,7 +4,8 @@ import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.TimeSource;
-import dev.holdfast.redis.ServerErrors;
+import dev.holdfast.redis.internal.ErrorReply;
+import dev.holdfast.redis.internal.ErrorReply.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,7 +54,7 @@ public final class PendingCommands {
     private volatile long reportedAt;
 
     /**
-     * @param toException converts a server's error, see {@link ServerErrors#classify}
+     * @param toException converts a server's error, see {@link dev.holdfast.redis.ServerErrors#classify}
      * @param deliversReplies whether a thread is one that delivers this connection's replies
      * @param dropConnection drops the connection; called on the timer's thread
      */
@@ -234,14 +235,15 @@ public final class PendingCommands {
                 outcome.complete(parts);
                 return;
             }
-            if (ServerErrors.code(error).equals("READONLY")) {
+            RuntimeException failure = toException.apply(error);
+            if (ErrorReply.is(failure, Kind.REPLICA)) {
                 // Reconnecting may lead to the new primary. The timer drops the connection: by then the other commands
                 // have their replies, and many such errors cause only one reconnect.
                 reportedAt = time.nanos();
                 reportedReplica = true;
                 dropRequested = true;
             }
-            outcome.completeExceptionally(toException.apply(error));
+            outcome.completeExceptionally(failure);
         }
 
         /** Fails the command because the client library gave it up. Returns whether the command was still pending. */

@@ -4,6 +4,8 @@ import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.TimeSource;
+import dev.holdfast.redis.internal.ErrorReply;
+import dev.holdfast.redis.internal.ErrorReply.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,8 +27,9 @@ public final class RoleCheck {
 
     private static final long INTERVAL = Duration.ofSeconds(1).toNanos();
 
-    /** Begins as the server's own error does, by which a replica is known elsewhere. */
-    private static final String REASON = "READONLY: the server has become a replica, though it takes writes";
+    private static final String REASON = "the server has become a replica, though it takes writes";
+
+    private static final ErrorReply DEMOTED = ErrorReply.equivalent(Kind.REPLICA, REASON);
 
     private final CommandConnection connection;
     private final TimeSource time;
@@ -74,7 +77,7 @@ public final class RoleCheck {
                     .thenCompose(role -> role == Role.PRIMARY
                             ? command.get()
                             : CompletableFuture.failedFuture(
-                                    BackendUnavailableException.transientFailure(REASON, null)));
+                                    BackendUnavailableException.transientFailure(REASON, DEMOTED)));
         }
         CompletionStage<T> answer = command.get();
         // Sent right behind the command, so that nobody waits for a second round trip.
@@ -111,7 +114,7 @@ public final class RoleCheck {
     private <T> CompletionStage<T> refused(Question question) {
         // Another connection may lead to the present primary.
         if (question.proven.compareAndSet(false, true)) connection.drop();
-        return CompletableFuture.failedFuture(new OutcomeUnknownException(REASON, null));
+        return CompletableFuture.failedFuture(new OutcomeUnknownException(REASON, DEMOTED));
     }
 
     /**

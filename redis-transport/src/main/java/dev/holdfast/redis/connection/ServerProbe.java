@@ -3,8 +3,9 @@ package dev.holdfast.redis.connection;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Futures;
-import dev.holdfast.redis.ServerErrors;
 import dev.holdfast.redis.ServerTraits;
+import dev.holdfast.redis.internal.ErrorReply;
+import dev.holdfast.redis.internal.ErrorReply.Kind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,21 +95,13 @@ public final class ServerProbe {
      * @param error the whole line after {@code '-'}
      */
     public static boolean worksWithoutHello(String error) {
-        String code = ServerErrors.code(error);
-        return !code.equals("WRONGPASS")
-                && !code.equals("DENIED")
-                && ServerErrors.classify(error) instanceof BackendUnavailableException refusal
-                && !refusal.isTransient();
+        Kind kind = ErrorReply.parse(error).kind();
+        return kind != Kind.LOGIN_REFUSED && !kind.isTransient();
     }
 
-    /** Whether the server refused this command, and not the client as such. */
+    /** Whether the server rejected this command, which must be safe to execute twice; see {@link ErrorReply#rejectsCommand}. */
     public static boolean isRefusal(Throwable failure) {
-        Throwable cause = Futures.cause(failure);
-        String message = String.valueOf(cause.getMessage());
-        return cause instanceof BackendUnavailableException refusal
-                && !refusal.isTransient()
-                && message.startsWith("Redis refused: ")
-                && !message.startsWith("Redis refused: NOAUTH");
+        return ErrorReply.rejectsCommand(failure);
     }
 
     /** @param hello names and values in turn */

@@ -1,6 +1,8 @@
 package dev.holdfast.redis.connection;
 
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.redis.internal.ErrorReply;
+import dev.holdfast.redis.internal.ErrorReply.Kind;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -42,7 +44,8 @@ final class Shortcuts {
             List<String> command, List<String> args, Supplier<CompletionStage<List<String>>> whole) {
         if (!mayPing()) return whole.get();
         return connection.commandThenPing(command, args.get(args.size() - 1)).exceptionallyCompose(failure -> {
-            if (ServerProbe.isRefusal(failure)) return whole.get();
+            // The script says why the command was refused. After an unknown error it could add a second time.
+            if (ErrorReply.rejectsCommand(failure) && !ErrorReply.is(failure, Kind.UNKNOWN)) return whole.get();
             if (cannotPing(failure)) state.set(State.UNUSABLE);
             return CompletableFuture.failedFuture(Futures.cause(failure));
         });

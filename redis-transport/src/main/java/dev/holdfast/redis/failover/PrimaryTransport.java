@@ -24,6 +24,7 @@ import dev.holdfast.redis.connection.RoleCheck;
 import dev.holdfast.redis.connection.ServerProbe;
 import dev.holdfast.redis.connection.ServerTransport;
 import dev.holdfast.redis.failover.PrimaryResolver.PrimaryStatus;
+import dev.holdfast.redis.internal.ErrorReply;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
@@ -161,7 +162,7 @@ public final class PrimaryTransport implements RedisTransport {
     }
 
     private void onCommandFailure(PrimaryConnection server, Throwable failure) {
-        if (String.valueOf(failure.getMessage()).contains("READONLY")) abandon(server, failure);
+        if (ErrorReply.is(failure, ErrorReply.Kind.REPLICA)) abandon(server, failure);
         if (Failures.isTransient(failure)) resolveSoon();
     }
 

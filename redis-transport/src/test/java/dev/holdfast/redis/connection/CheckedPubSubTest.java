@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.testing.VirtualTime;
+import dev.holdfast.redis.ServerErrors;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -171,8 +172,7 @@ class CheckedPubSubTest {
     @Test
     @DisplayName("where the question is refused, counts are not believed, and no connection is replaced")
     void aRefusalMeansThatNothingIsKnown() {
-        commands.refusal.completeExceptionally(
-                BackendUnavailableException.permanentFailure("Redis refused: NOPERM no permissions", null));
+        commands.refusal.completeExceptionally(ServerErrors.classify("NOPERM no permissions"));
         subscribe();
         assertThat(checked.countsReceivers()).isFalse();
         time.advance(Duration.ofMinutes(10));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.spi.Copies;
+import dev.holdfast.redis.ServerErrors;
 import dev.holdfast.redis.Waited;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,9 +79,7 @@ class ReplicationWaitsTest {
         @Override
         public CompletionStage<List<String>> command(List<String> parts) {
             String text = String.join(" ", parts);
-            if (refused.contains(text))
-                return CompletableFuture.failedFuture(
-                        BackendUnavailableException.permanentFailure("Redis refused: NOPERM " + text, null));
+            if (refused.contains(text)) return CompletableFuture.failedFuture(ServerErrors.classify("NOPERM " + text));
             if (known) return send(text);
             known = true;
             return CompletableFuture.completedFuture(text.equals("HELLO") ? List.of("id", id) : List.of(id));

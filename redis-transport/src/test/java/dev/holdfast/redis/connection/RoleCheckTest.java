@@ -3,9 +3,9 @@ package dev.holdfast.redis.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.testing.VirtualTime;
+import dev.holdfast.redis.ServerErrors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -38,10 +38,7 @@ class RoleCheckTest implements CommandConnection {
     @Test
     void aServerThatDoesNotKnowTheQuestionCanBeUsed() {
         CompletableFuture<String> answer = grant();
-        questions
-                .get(0)
-                .completeExceptionally(BackendUnavailableException.permanentFailure(
-                        "Redis refused: ERR unknown command 'HELLO'", null));
+        questions.get(0).completeExceptionally(ServerErrors.classify("ERR unknown command 'HELLO'"));
         assertThat(answer).isCompletedWithValue("granted");
     }
 

@@ -123,7 +123,7 @@ public record JedisConnector(
     private boolean isCluster() {
         try {
             return askAny(this, List.of("HELLO")).contains("cluster");
-        } catch (BackendUnavailableException e) {
+        } catch (HoldfastException e) {
             if (!ServerProbe.isRefusal(e)) throw e;
             // Some proxies and services refuse HELLO.
             return String.join("\n", askAny(this, List.of("INFO", "cluster"))).contains("cluster_enabled:1");

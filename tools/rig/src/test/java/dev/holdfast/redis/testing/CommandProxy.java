@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
 
 /**
  * A proxy that changes commands on their way to a server, and replies on their way back, as hosted services
@@ -66,6 +67,33 @@ public final class CommandProxy extends TcpProxy {
         Set<String> all = Set.of(refused);
         return new CommandProxy(
                 server, command -> all.contains(command.get(0).toUpperCase(Locale.ROOT)) ? refusal(words) : command);
+    }
+
+    /** A sharding proxy: it rejects every script with keys under several hash tags, with this error. */
+    public static CommandProxy sharding(RedisServer server, String words) {
+        return new CommandProxy(server, command -> {
+            if (!command.get(0).startsWith("EVAL")) return command;
+            long tags = command.subList(3, 3 + Integer.parseInt(command.get(2))).stream()
+                    .map(key -> key.substring(0, key.indexOf('}') + 1))
+                    .distinct()
+                    .count();
+            return tags > 1 ? refusal(words) : command;
+        });
+    }
+
+    /** A proxy that forwards every command, and replaces the replies that this function changes. */
+    public static CommandProxy replacingReplies(RedisServer server, UnaryOperator<String> replace) {
+        return new CommandProxy(server, new Changes() {
+            @Override
+            public List<String> command(List<String> words) {
+                return words;
+            }
+
+            @Override
+            public String reply(String value) {
+                return replace.apply(value);
+            }
+        });
     }
 
     /** A command whose reply is this error. The server sends it, so that it arrives in the order of the replies. */
