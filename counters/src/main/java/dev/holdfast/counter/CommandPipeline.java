@@ -201,7 +201,10 @@ final class CommandPipeline {
     /** Fails the calls at the front whose patience is over. */
     private void expire() {
         if (queue == null || lastFailure == null && queue.arrivedAt - answeredAt >= 0) return;
-        Batch expired = Batch.expired(queue, engine.time.nanos(), engine.patience);
+        long now = engine.time.nanos();
+        // While the store answers, a pause of this process does not count against the calls that were queued.
+        if (lastFailure == null && now - engine.pauses.resumedAt(now) <= engine.patience) return;
+        Batch expired = Batch.expired(queue, now, engine.patience);
         if (expired == null) return;
         notifyCallers();
         queue = expired.detach();

@@ -23,6 +23,9 @@ final class CounterEngine {
     /** Divisor that damps the effect of round trips longer than the shortest one. */
     private static final int INERTIA = 64;
 
+    /** A timer that is late by less shows only a busy machine. */
+    private static final long SHORTEST_PAUSE = TimeUnit.MILLISECONDS.toNanos(20);
+
     final CounterStore store;
     final TimeSource time;
     final Executor callbacks;
@@ -33,6 +36,7 @@ final class CounterEngine {
     final Steps steps;
 
     final IdleSessions idleSessions;
+    final PauseDetector pauses;
 
     private final int backlog;
     private final ConcurrentMap<String, CommandPipeline> pipelines = new ConcurrentHashMap<>();
@@ -59,6 +63,7 @@ final class CounterEngine {
         this.steps = new Steps(settings.time, settings.patience, callbacks, settings.backlog);
         this.idleSessions = new IdleSessions(settings.time);
         this.backlog = settings.backlog;
+        this.pauses = new PauseDetector(time, Math.max(patience / 8, SHORTEST_PAUSE), () -> !pipelines.isEmpty());
     }
 
     /** Sends a call, alone or together with others on the same counter. Every failure is reported through the call. */
@@ -77,6 +82,7 @@ final class CounterEngine {
                     return;
                 }
             }
+            pauses.watch();
             switch (pipeline.offer(call, backlog)) {
                 case QUEUED -> {
                     return;
@@ -94,6 +100,7 @@ final class CounterEngine {
 
     private void ended(String name, CommandPipeline pipeline) {
         pipelines.remove(name, pipeline);
+        pauses.stopIfIdle();
         if (isDrained()) drained.complete(null);
     }
 

@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
+import dev.holdfast.lock.testing.ClientClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The results of calls whose command fails. */
 class CommandFailureTest extends HeldCounter {
@@ -139,6 +142,28 @@ class CommandFailureTest extends HeldCounter {
         CompletionStage<Long> call = other.counter("c").addAsync(1);
         store.answer();
         assertThat(outcome(call)).isEqualTo("1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aPauseOfThisProcessFailsNoQueuedCall(boolean timersRunFirst) {
+        ClientClock clock = new ClientClock(time);
+        AtomicCounter paused = Counters.builder(store)
+                .time(clock)
+                .callbacks(Runnable::run)
+                .build()
+                .counter("c");
+        time.advance(Duration.ofMinutes(1));
+        List<CompletionStage<?>> stages = List.of(paused.addAsync(1), paused.setAsync(5), paused.addAsync(1));
+
+        clock.stall();
+        time.advance(Duration.ofSeconds(5));
+        if (timersRunFirst) clock.resume();
+        store.answer();
+        if (!timersRunFirst) clock.resume();
+        while (store.waiting() > 0) store.answer();
+
+        assertThat(outcomes(stages)).containsExactly("1", "null", "6");
     }
 
     @Test
