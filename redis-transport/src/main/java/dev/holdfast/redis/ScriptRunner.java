@@ -6,12 +6,12 @@ import dev.holdfast.lock.spi.Copies;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.internal.ErrorReply;
 import dev.holdfast.redis.internal.ErrorReply.Kind;
+import dev.holdfast.redis.internal.RequestTags;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
  * many threads; does not block.
  */
 public final class ScriptRunner {
-
-    /** Shared by all runners, because several may use one connection and could receive each other's replies. */
-    private static final AtomicLong REQUESTS = new AtomicLong();
 
     /** The channel is a key here, so that it decides where the script runs. */
     private static final Script SEND = Script.of(
@@ -109,7 +106,7 @@ public final class ScriptRunner {
 
         private final Script script;
         private final List<String> keys;
-        private final String number = Long.toString(REQUESTS.incrementAndGet(), Character.MAX_RADIX);
+        private final String number = RequestTags.next();
         private final List<String> numbered;
         private final CompletableFuture<List<String>> answer = new CompletableFuture<>();
 

@@ -6,15 +6,18 @@ import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.internal.ErrorReply;
 import dev.holdfast.redis.internal.ErrorReply.Kind;
+import dev.holdfast.redis.internal.RequestTags;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -45,6 +48,12 @@ public final class PendingCommands {
     private final AtomicInteger consecutiveTimeouts = new AtomicInteger();
     private volatile boolean dropRequested;
 
+    /** Whether a reply belonged to another request. From then on no reply counts until the connection is replaced. */
+    private volatile boolean outOfStep;
+
+    /** Null from a reply until the next break. Lettuce reports each failed reconnect as a further break. */
+    private final AtomicReference<@Nullable OutageDiagnosis> outage = new AtomicReference<>();
+
     /** Whether the last look at overdue commands was put off. Only the timer's thread uses it. */
     private boolean putOff;
 
@@ -56,7 +65,7 @@ public final class PendingCommands {
     /**
      * @param toException converts a server's error, see {@link dev.holdfast.redis.ServerErrors#classify}
      * @param deliversReplies whether a thread is one that delivers this connection's replies
-     * @param dropConnection drops the connection; called on the timer's thread
+     * @param dropConnection drops the connection; called on the timer's thread, or on one that delivers replies
      */
     public PendingCommands(
             TimeSource time,
@@ -75,28 +84,33 @@ public final class PendingCommands {
     /**
      * Registers a command that is about to be passed to the client library.
      *
+     * @param parts the command's name and its arguments
      * @param ping the text of a {@code PING} that is sent right behind the command; null if there is none
      * @param onFailure called when the command fails, to cancel it in the client library
      */
-    public Command begin(@Nullable String ping, Consumer<RuntimeException> onFailure) {
-        Command command = new Command(ping, onFailure);
+    public Command begin(List<String> parts, @Nullable String ping, Consumer<RuntimeException> onFailure) {
+        String last = ping != null ? ping : parts.get(parts.size() - 1);
+        Command command = new Command(ping, RequestTags.isTag(last) ? last : null, onFailure);
         pending.add(command);
         if (!timerRunning.get() && timerRunning.compareAndSet(false, true)) scheduleTimer();
         return command;
     }
 
     /** The outcome of a command for which there is no connection. */
-    public CompletionStage<List<String>> notSent(boolean closed) {
+    public CompletionStage<List<String>> notSent(CommandConnection connection, boolean closed) {
         return CompletableFuture.failedFuture(
-                closed
-                        ? ServerTransport.closedFailure()
-                        : BackendUnavailableException.transientFailure(
-                                "not sent to Redis: there is no connection at the moment" + replicaHint(), null));
+                closed ? ServerTransport.closedFailure() : outage().notSent(connection, replicaHint()));
     }
 
     /** Fails all commands in flight, because the connection broke. */
     public void broken(Throwable cause) {
+        outage();
         for (Command command = pending.peek(); command != null; command = pending.peek()) command.fail(cause);
+        outOfStep = false;
+    }
+
+    private OutageDiagnosis outage() {
+        return Objects.requireNonNull(outage.updateAndGet(known -> known != null ? known : new OutageDiagnosis(time)));
     }
 
     private String replicaHint() {
@@ -165,6 +179,10 @@ public final class PendingCommands {
 
         private final CompletableFuture<List<String>> outcome = new CompletableFuture<>();
         private final @Nullable String ping;
+
+        /** What the reply has to repeat; null if the command carries no tag. */
+        private final @Nullable String tag;
+
         private final Consumer<RuntimeException> onFailure;
         private final Thread caller = Thread.currentThread();
         private final long startedNanos = time.nanos();
@@ -174,8 +192,9 @@ public final class PendingCommands {
         /** The reply to the command, while that to its {@code PING} is missing. Only the thread that delivers uses it. */
         private @Nullable Reply own;
 
-        private Command(@Nullable String ping, Consumer<RuntimeException> onFailure) {
+        private Command(@Nullable String ping, @Nullable String tag, Consumer<RuntimeException> onFailure) {
             this.ping = ping;
+            this.tag = tag;
             this.onFailure = onFailure;
         }
 
@@ -226,8 +245,23 @@ public final class PendingCommands {
         }
 
         private void settle(List<String> parts, @Nullable String error) {
+            if (outOfStep) {
+                // Not even an error counts: NOSCRIPT or BUSY would have an executed command sent again.
+                end(outcomeUnknown("an earlier reply belonged to another request; the connection was dropped", null));
+                // The first drop may have come between two connections.
+                dropConnection.run();
+                return;
+            }
             pending.remove(this);
+            if (error == null && !repeatsTag(parts)) {
+                outOfStep = true;
+                // ScriptRunner rejects the reply, and counts it.
+                outcome.complete(parts);
+                dropConnection.run();
+                return;
+            }
             if (consecutiveTimeouts.get() != 0) consecutiveTimeouts.set(0);
+            if (outage.get() != null) outage.set(null);
             if (error == null) {
                 // A replica answers reads, too, such as those with which each connection begins.
                 if (reportedReplica && !dropRequested && time.nanos() - reportedAt > REMEMBERED)
@@ -244,6 +278,11 @@ public final class PendingCommands {
                 dropRequested = true;
             }
             outcome.completeExceptionally(failure);
+        }
+
+        private boolean repeatsTag(List<String> parts) {
+            return tag == null
+                    || (!parts.isEmpty() && parts.get(parts.size() - 1).contains(tag));
         }
 
         /** Fails the command because the client library gave it up. Returns whether the command was still pending. */

@@ -160,10 +160,22 @@ public final class ErrorReply extends RuntimeException {
      */
     public static boolean rejectsCommand(Throwable failure) {
         ErrorReply reply = of(failure);
-        return reply != null
-                && !reply.kind.isTransient()
-                && reply.kind != Kind.NO_LOGIN
-                && reply.kind != Kind.LOGIN_REFUSED;
+        return reply != null && !reply.kind.isTransient() && !reply.concernsLogin();
+    }
+
+    /**
+     * {@return whether a connection could not be opened because the server rejects its credentials}
+     *
+     * @param failure what connecting failed with
+     */
+    public static boolean rejectsLogin(Throwable failure) {
+        for (Throwable each = failure; each != null; each = each.getCause())
+            if (each instanceof ErrorReply reply) return reply.concernsLogin();
+        return false;
+    }
+
+    private boolean concernsLogin() {
+        return kind == Kind.NO_LOGIN || kind == Kind.LOGIN_REFUSED;
     }
 
     /** The reply to the command itself. One further down the chain only explains why there was no connection. */

@@ -41,7 +41,7 @@ final class LettuceCommand extends Command<String, String, List<String>> {
         super(new Name(parts.get(0)), new FlatReply());
         this.parts = parts;
         this.ping = ping == null ? null : new Ping(ping);
-        this.pending = pendingCommands.begin(ping, super::completeExceptionally);
+        this.pending = pendingCommands.begin(parts, ping, super::completeExceptionally);
     }
 
     PendingCommands.Command pending() {

@@ -63,7 +63,7 @@ final class LettuceConnection implements CommandConnection {
     private CompletionStage<List<String>> send(List<String> parts, @Nullable String ping) {
         // With the options of an application's client, Lettuce may queue what it cannot send for as long as there is
         // no server.
-        if (closed.get() || !connection.isOpen()) return pendingCommands.notSent(closed.get());
+        if (closed.get() || !connection.isOpen()) return pendingCommands.notSent(this, closed.get());
         LettuceCommand command = new LettuceCommand(parts, ping, pendingCommands);
         if (eventLoop == null)
             command.pending().outcome().thenRun(() -> eventLoop = ThreadExecutorMap.currentExecutor());

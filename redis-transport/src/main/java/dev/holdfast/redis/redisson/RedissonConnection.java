@@ -1,6 +1,6 @@
 package dev.holdfast.redis.redisson;
 
-import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.connection.CommandConnection;
 import dev.holdfast.redis.connection.ConnectAttempt;
@@ -57,9 +57,9 @@ final class RedissonConnection implements CommandConnection {
     @Override
     public CompletionStage<List<String>> command(List<String> parts) {
         RedisConnection connection = reconnecting.current();
-        if (closed || connection == null) return pendingCommands.notSent(closed);
+        if (closed || connection == null) return pendingCommands.notSent(this, closed);
         CompletableFuture<Object> answer = new CompletableFuture<>();
-        PendingCommands.Command pending = pendingCommands.begin(null, answer::completeExceptionally);
+        PendingCommands.Command pending = pendingCommands.begin(parts, null, answer::completeExceptionally);
         answer.whenComplete((reply, failure) -> onReply(pending, reply, failure));
         CommandData<Object, Object> data = new CommandData<>(
                 answer,
@@ -81,8 +81,8 @@ final class RedissonConnection implements CommandConnection {
         RedissonConnection sibling = new RedissonConnection(server, commandTimeout.plus(extraTimeout), toException);
         return sibling.open().handle((done, failure) -> {
             if (failure == null) return sibling;
-            throw new CompletionException(BackendUnavailableException.transientFailure(
-                    "cannot connect to wait for replication: " + failure.getMessage(), failure));
+            throw new CompletionException(ConnectAttempt.now("Redis", commandTimeout, ServerErrorText::of)
+                    .toException(Futures.cause(failure), "cannot open another connection"));
         });
     }
 

@@ -79,8 +79,8 @@ final class JedisCommands implements CommandConnection, ReconnectingWire.Reader 
 
     /** @param ping the text of the {@code PING} behind the command; null if there is none */
     private CompletionStage<List<String>> send(List<String> parts, @Nullable String ping) {
-        if (wire.isClosed() || link == null) return pendingCommands.notSent(wire.isClosed());
-        Request request = new Request(Wire.encoded(parts), ping, pendingCommands.begin(ping, failure -> {}));
+        if (wire.isClosed() || link == null) return pendingCommands.notSent(this, wire.isClosed());
+        Request request = new Request(Wire.encoded(parts), ping, pendingCommands.begin(parts, ping, failure -> {}));
         outgoing.add(request);
         write();
         return request.command.outcome();
@@ -254,6 +254,7 @@ final class JedisCommands implements CommandConnection, ReconnectingWire.Reader 
         old.broken = true;
         if (old.partlyAnswered != null) old.partlyAnswered.command.fail(cause);
         old.fail(cause);
+        pendingCommands.broken(cause);
         // What is queued was certainly not sent, and is told so.
         write();
     }
