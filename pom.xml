@@ -64,11 +64,11 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- A fixed timestamp makes the jars reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <!-- A module that sets holdfast.lint to ${holdfast.linter} is checked by Error Prone and NullAway. -->
-    <holdfast.lint/>
-    <holdfast.linter>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${holdfast.lint.jspecify}</holdfast.linter>
-    <!-- Only a JDK from 22 on reads the nullness of type arguments from compiled classes. -->
-    <holdfast.lint.jspecify>false</holdfast.lint.jspecify>
+    <!-- Error Prone checks all sources but generated ones and those in .mvn/lint-exempt.properties. -->
+    <holdfast.linter>-Xplugin:ErrorProne -XepExcludedPaths:.*/(generated-(test-)?sources/.*|java/dev/holdfast/(${holdfast.lint.exempt})[.]java)</holdfast.linter>
+    <!-- Only a JDK from 22 on reads the nullness of type arguments from compiled classes. Before, NullAway would take every
+         AtomicReference for one that may hold null. -->
+    <holdfast.lint.generics>-XepOpt:NullAway:IgnoreLibraryModelsFor=java.util.concurrent.atomic.AtomicReference.get</holdfast.lint.generics>
 
     <!-- Tests sit in the packages they test, on the class path. -->
     <surefire.useModulePath>false</surefire.useModulePath>
@@ -197,7 +197,22 @@
               <arg>-Werror</arg>
               <!-- Else each new form of text + value costs a starting JVM the generation of code for it. -->
               <arg>-XDstringConcat=inline</arg>
+              <!-- The linter needs these two, and the internals of the compiler that .mvn/jvm.config opens. -->
+              <arg>-XDcompilePolicy=simple</arg>
+              <arg>--should-stop=ifError=FLOW</arg>
             </compilerArgs>
+            <annotationProcessorPaths>
+              <path>
+                <groupId>com.google.errorprone</groupId>
+                <artifactId>error_prone_core</artifactId>
+                <version>2.42.0</version>
+              </path>
+              <path>
+                <groupId>com.uber.nullaway</groupId>
+                <artifactId>nullaway</artifactId>
+                <version>0.14.4</version>
+              </path>
+            </annotationProcessorPaths>
           </configuration>
           <executions>
             <execution>
@@ -206,23 +221,8 @@
                 <compilerArgs combine.children="append">
                   <!-- Javadoc that names what is not there, or is not well-formed. What is missing, the profile release reports. -->
                   <arg>-Xdoclint:all/protected,-missing</arg>
-                  <!-- The linter needs these two, and the internals of the compiler that .mvn/jvm.config opens. -->
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>${holdfast.lint}</arg>
+                  <arg>${holdfast.linter} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.holdfast ${holdfast.lint.generics}</arg>
                 </compilerArgs>
-                <annotationProcessorPaths combine.children="append">
-                  <path>
-                    <groupId>com.google.errorprone</groupId>
-                    <artifactId>error_prone_core</artifactId>
-                    <version>2.42.0</version>
-                  </path>
-                  <path>
-                    <groupId>com.uber.nullaway</groupId>
-                    <artifactId>nullaway</artifactId>
-                    <version>0.14.4</version>
-                  </path>
-                </annotationProcessorPaths>
               </configuration>
             </execution>
             <execution>
@@ -230,6 +230,9 @@
               <configuration>
                 <!-- As they run: on the class path, where they see what their module does not need. -->
                 <useModulePath>false</useModulePath>
+                <compilerArgs combine.children="append">
+                  <arg>${holdfast.linter} -Xep:NullAway:OFF</arg>
+                </compilerArgs>
               </configuration>
             </execution>
           </executions>
@@ -409,6 +412,25 @@
         <artifactId>maven-enforcer-plugin</artifactId>
       </plugin>
       <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>properties-maven-plugin</artifactId>
+        <version>1.2.1</version>
+        <executions>
+          <execution>
+            <id>lint-exempt</id>
+            <phase>initialize</phase>
+            <goals>
+              <goal>read-project-properties</goal>
+            </goals>
+            <configuration>
+              <files>
+                <file>${maven.multiModuleProjectDirectory}/.mvn/lint-exempt.properties</file>
+              </files>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
       </plugin>
@@ -579,7 +601,7 @@
         <jdk>[22,)</jdk>
       </activation>
       <properties>
-        <holdfast.lint.jspecify>true</holdfast.lint.jspecify>
+        <holdfast.lint.generics>-XepOpt:NullAway:JSpecifyMode=true</holdfast.lint.generics>
       </properties>
     </profile>
   </profiles>

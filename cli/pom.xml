@@ -12,10 +12,6 @@
   <name>Holdfast :: command</name>
   <description>The command holdfast, for operators and shell scripts</description>
 
-  <properties>
-    <holdfast.lint>${holdfast.linter}</holdfast.lint>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.holdfast</groupId>

@@ -13,7 +13,6 @@
   <description>Holdfast in Spring Boot: a bean over the application's Redis client, annotations, health, metrics, adapters</description>
 
   <properties>
-    <holdfast.lint>${holdfast.linter}</holdfast.lint>
     <!-- As an application of this Spring Boot has them. -->
     <lettuce.version>${spring-boot.lettuce.version}</lettuce.version>
     <netty.version>${spring-boot.netty.version}</netty.version>
@@ -207,7 +206,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <!-- Named, because JDK 23 and later no longer look for processors by themselves. -->
-          <annotationProcessorPaths>
+          <annotationProcessorPaths combine.children="append">
             <path>
               <groupId>org.springframework.boot</groupId>
               <artifactId>spring-boot-configuration-processor</artifactId>

@@ -12,10 +12,6 @@
   <name>Holdfast :: test support</name>
   <description>For the tests of applications: a server in memory that fails on request, and a search for races</description>
 
-  <properties>
-    <holdfast.lint>${holdfast.linter}</holdfast.lint>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.holdfast</groupId>

@@ -16,7 +16,6 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <forkCount>1</forkCount>
-    <holdfast.lint>${holdfast.linter}</holdfast.lint>
     <quartz.version>2.5.2</quartz.version>
     <db-scheduler.version>16.12.0</db-scheduler.version>
     <jobrunr.version>9.0.1</jobrunr.version>

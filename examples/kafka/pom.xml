@@ -16,7 +16,6 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <forkCount>1</forkCount>
-    <holdfast.lint>${holdfast.linter}</holdfast.lint>
     <kafka.version>4.4.0</kafka.version>
     <spring-kafka.version>4.2.1</spring-kafka.version>
   </properties>

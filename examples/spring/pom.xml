@@ -16,7 +16,6 @@
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
     <forkCount>1</forkCount>
-    <holdfast.lint>${holdfast.linter}</holdfast.lint>
     <!-- Its jar with all libraries is for ./demo spring, which says "package". -->
     <holdfast.spring.jar>none</holdfast.spring.jar>
     <!-- As this Spring Boot has them. -->

@@ -55,7 +55,7 @@ class UndeploymentTest {
                             .getMethod("run", String.class)
                             .invoke(null, uri);
                 } catch (ReflectiveOperationException e) {
-                    throw new AssertionError(e);
+                    throw new LinkageError(e.getMessage(), e);
                 }
             });
             Throwable[] failure = new Throwable[1];
@@ -70,7 +70,7 @@ class UndeploymentTest {
 
     private static List<URL> classPath() throws IOException {
         List<URL> urls = new ArrayList<>();
-        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator))
+        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1))
             urls.add(Path.of(entry).toUri().toURL());
         return urls;
     }

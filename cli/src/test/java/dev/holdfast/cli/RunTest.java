@@ -315,7 +315,7 @@ class RunTest {
                     "--",
                     Integer.toString(i)));
         awaitFile("report");
-        String first = Files.readString(directory.resolve("report")).split(" ")[0];
+        String first = Files.readString(directory.resolve("report")).split(" ", 2)[0];
         writers.get(Integer.parseInt(first)).kill();
         List<String> expected = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
@@ -326,7 +326,7 @@ class RunTest {
         List<String> others =
                 lines.stream().filter(line -> !line.startsWith(first + " ")).toList();
         for (int i = 0; i < others.size(); i += 5)
-            for (int line = 1; line <= 5; line++) expected.add(others.get(i).split(" ")[0] + " " + line);
+            for (int line = 1; line <= 5; line++) expected.add(others.get(i).split(" ", 2)[0] + " " + line);
         assertThat(others).hasSize(45).doesNotHaveDuplicates().isEqualTo(expected);
         // The one that was killed had begun, and nobody wrote between its lines.
         assertThat(lines.subList(0, lines.size() - others.size())).allMatch(line -> line.startsWith(first + " "));

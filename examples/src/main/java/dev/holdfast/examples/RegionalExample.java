@@ -4,6 +4,7 @@ import dev.holdfast.Holdfast;
 import dev.holdfast.counter.region.RegionalCount;
 import dev.holdfast.counter.region.RegionalCounter;
 import java.io.PrintStream;
+import java.util.Objects;
 
 /**
  * Likes counted in two regions, each with a Redis of its own, that tell each other what they know. Its two arguments are the
@@ -31,7 +32,8 @@ public final class RegionalExample {
             likes.exchange(likesThere); // once more, as after a lost answer: nothing counts twice
             RegionalCount known = likesThere.get();
             out.println("afterwards: " + likes.get().value() + " and " + known.value());
-            out.println("of these from Europe: " + known.regions().get("europe").value());
+            out.println("of these from Europe: "
+                    + Objects.requireNonNull(known.regions().get("europe")).value());
         }
     }
 }

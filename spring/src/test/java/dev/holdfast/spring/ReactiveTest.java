@@ -146,6 +146,7 @@ class ReactiveTest {
 
     /** The lease is no longer renewed then: the client sees that nobody can release it any more. */
     @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // the future never completes
     void aResultThatNobodyCanCompleteKeepsNoLease() {
         GuardedClient client = GuardedClient.of(holdfast);
         for (Runnable call : List.<Runnable>of(() -> orders.payNever().subscribe(), orders::payNeverElse)) {

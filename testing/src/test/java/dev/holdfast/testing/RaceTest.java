@@ -165,6 +165,7 @@ class RaceTest {
     }
 
     @Test
+    @SuppressWarnings("CheckReturnValue") // only the threads matter here
     void noThreadIsLeft() {
         catchThrowable(() -> Race.search(SOME, race -> {
             race.process(both("a", "b"));

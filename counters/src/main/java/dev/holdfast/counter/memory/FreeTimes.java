@@ -33,7 +33,7 @@ record FreeTimes(long permits, List<Free> all) {
     }
 
     static boolean isLess(Span one, Span other) {
-        return one.micros() < other.micros() || one.micros() == other.micros() && one.rest() < other.rest();
+        return one.micros() < other.micros() || (one.micros() == other.micros() && one.rest() < other.rest());
     }
 
     private static Span later(Span one, Span other) {

@@ -6,6 +6,7 @@ import dev.holdfast.lock.internal.Blocking;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ final class AllOrNone {
 
     private AllOrNone() {}
 
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback handles the failure
     static CompletableFuture<Decision> begin(List<RateLimiter> limiters) {
         List<Admission> asked = new ArrayList<>();
         for (RateLimiter limiter : limiters) asked.add(limiter.begin(1, 0));
@@ -31,7 +33,7 @@ final class AllOrNone {
         Decision sum = failure == null ? together(asked) : null;
         if (sum == null || !sum.admitted()) giveBack(limiters, asked);
         if (sum != null) outcome.complete(sum);
-        else outcome.completeExceptionally(Steps.cause(failure));
+        else outcome.completeExceptionally(Steps.cause(Objects.requireNonNull(failure)));
     }
 
     private static void giveBack(List<RateLimiter> limiters, List<Admission> asked) {

@@ -79,7 +79,7 @@ final class AdditionBatcher {
     CompletionStage<Answer> add(String name, long number) {
         String key = Keys.of(name, "count");
         String delta = Long.toString(number);
-        if (waiting.isEmpty() && underWay.get() < ALONE || !mayShare(number)) return counted(() -> alone(key, delta));
+        if ((waiting.isEmpty() && underWay.get() < ALONE) || !mayShare(number)) return counted(() -> alone(key, delta));
         Addition addition = new Addition(name, key, delta, new CompletableFuture<>());
         waiting.add(addition);
         // The last answer may have arrived before the addition was in the queue.
@@ -144,6 +144,7 @@ final class AdditionBatcher {
     }
 
     /** Names keys that start like a real one, so that ACL patterns cover them. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback handles the failure
     private void probe(String name) {
         sharing.set(Sharing.PROBING);
         List<String> keys = IntStream.range(0, PROBE_KEYS)

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -80,7 +81,7 @@ final class Knowledge {
             later.headMap(end + 1).clear();
             while (later.size() > ROWS) {
                 end = later.firstKey();
-                sums = sums.and(later.remove(end));
+                sums = sums.and(Objects.requireNonNull(later.remove(end)));
             }
             return new Part(Math.max(seen, other.seen), end, sums, later);
         }

@@ -241,7 +241,7 @@ public final class RegionalCounter {
         try {
             return Knowledge.of(state.known());
         } catch (IllegalArgumentException e) {
-            throw new UnexpectedValueException(toString(), e.getMessage());
+            throw new UnexpectedValueException(toString(), String.valueOf(e.getMessage()));
         }
     }
 

@@ -83,7 +83,7 @@ final class StreamWatch {
     /** Whether the store or the client is closed, or refuses for good: neither passes by itself. */
     static boolean isFinal(Throwable cause) {
         return cause instanceof IllegalStateException
-                || cause instanceof BackendUnavailableException refusal && !refusal.isTransient();
+                || (cause instanceof BackendUnavailableException refusal && !refusal.isTransient());
     }
 
     private void found(Backlog backlog) {

@@ -97,7 +97,7 @@ class RedisCounterClockTest extends RealClients {
         client.counter("c").initialize(10);
         Reservation committed = stock.reserve(1).orElseThrow();
         committed.commit();
-        dead.bounded("c", 0, 10).reserve(5, LEASE).orElseThrow();
+        assertThat(dead.bounded("c", 0, 10).reserve(5, LEASE)).isPresent();
         crashAndSetBack();
         Reservation later = stock.reserve(2, Duration.ofHours(1)).orElseThrow();
         await().atMost(Duration.ofSeconds(60)).until(() -> stock.get() == 7);

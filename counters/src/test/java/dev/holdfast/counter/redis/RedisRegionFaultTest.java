@@ -80,7 +80,7 @@ class RedisRegionFaultTest extends ThroughAProxy {
     void anAdditionWhoseAnswerIsLostIsNotRepeated() {
         RegionalCounter link = region(proxy.uri(), "europe", Duration.ofSeconds(20));
         link.increment();
-        proxy.swallowNextReply(Cut.values()[0]);
+        proxy.swallowNextReply(Cut.FIN);
         assertThatThrownBy(link::increment).isInstanceOf(OutcomeUnknownException.class);
         bothKnow(2, europe);
     }

@@ -44,7 +44,7 @@ public final class Page implements AutoCloseable {
     /** Does what a visitor's buttons say. Called by many threads; may block for a while. */
     @FunctionalInterface
     public interface Buttons {
-        /** @param button the path behind that of all buttons */
+        /** Handles a click; {@code button} is the path behind that of all buttons. */
         Answer press(String button) throws InterruptedException;
     }
 

@@ -69,7 +69,7 @@ public final class Web implements AutoCloseable {
         server.createContext(path, exchange -> {
             try (exchange) {
                 String asked = exchange.getRequestMethod();
-                if (asked.equals(method) || asked.equals("HEAD") && method.equals("GET")) {
+                if (asked.equals(method) || (asked.equals("HEAD") && method.equals("GET"))) {
                     handler.handle(exchange);
                 } else {
                     exchange.getResponseHeaders().set("Allow", method);

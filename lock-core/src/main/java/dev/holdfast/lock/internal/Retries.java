@@ -50,6 +50,7 @@ public final class Retries {
     }
 
     /** One request, attempt by attempt. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback handles the failure
     private final class Attempts<T> {
 
         private final String what;
@@ -76,9 +77,9 @@ public final class Retries {
         private void failed(Throwable cause) {
             unknown |= cause instanceof OutcomeUnknownException;
             // Once the outcome is unknown, a refusal does not settle it.
-            boolean mayPass = Failures.isTransient(cause) || unknown && Failures.isOutage(cause);
+            boolean mayPass = Failures.isTransient(cause) || (unknown && Failures.isOutage(cause));
             if (!mayPass) result.completeExceptionally(cause);
-            else if (unknown && !repeatable || time.nanos() - startedAt >= patience.toNanos())
+            else if ((unknown && !repeatable) || time.nanos() - startedAt >= patience.toNanos())
                 result.completeExceptionally(outOfPatience(cause));
             else timers.at(time.nanos() + PAUSES.nanos(failures++), this::send);
         }

@@ -48,7 +48,7 @@ final class SharedThreads {
     private static boolean isShared(Thread thread) {
         return NEVER_BLOCKED.get(thread.getClass())
                 || thread.getName().toLowerCase(Locale.ROOT).contains("eventloop")
-                || thread.getClass().getName().startsWith(OF_COROUTINES) && computesCoroutines(thread);
+                || (thread.getClass().getName().startsWith(OF_COROUTINES) && computesCoroutines(thread));
     }
 
     /** Coroutines that compute and coroutines that block share their threads. Only their library knows what one does now. */

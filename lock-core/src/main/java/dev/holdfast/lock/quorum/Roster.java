@@ -138,6 +138,7 @@ final class Roster {
      * Names the members, and asks them for their lists. A member counts only after it was named: its place belongs to nobody
      * that is not named any more. So ids that were not known before make another round necessary.
      */
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback handles the failure
     private void ask(CompletableFuture<Boolean> begun, List<String> ids, int rounds) {
         long sent = time.nanos();
         // Nobody waits for those that did not answer just now, unless there is no majority without them.

@@ -120,6 +120,7 @@ final class Network implements LeaseStore {
         return holders.isEmpty() ? owner : holders.get(0).owner();
     }
 
+    @SuppressWarnings({"FutureReturnValueIgnored", "CollectionUndefinedEquality"}) // replies are kept by identity
     private <T> CompletionStage<T> send(String what, Supplier<CompletionStage<T>> command, Consumer<T> told) {
         CompletableFuture<T> reply = new CompletableFuture<>();
         if (process.isDead()) return reply;

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Random;
 
 /** One JVM with the real engine. It may be paused, suspended or crash before it handles what arrives. */
+@SuppressWarnings("JavaLangClash") // no operating system process occurs in this package
 final class Process {
 
     private final Run run;

@@ -90,6 +90,7 @@ abstract class OnceGateContract {
     }
 
     @Test
+    @SuppressWarnings("ThreadPriorityCheck") // only widens the race
     void manyAtTheSameTimeDoTheWorkOnce() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
         try {

@@ -9,6 +9,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("StaticAssignmentOfThrowable") // constants whose stack traces nobody reads
 class FailuresTest {
 
     private static final Throwable BUSY = BackendUnavailableException.transientFailure("busy", null);

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("StaticAssignmentOfThrowable") // constants whose stack traces nobody reads
 class RetriesTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(2);

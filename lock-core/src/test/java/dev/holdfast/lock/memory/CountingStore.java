@@ -8,7 +8,11 @@ public final class CountingStore {
 
     private CountingStore() {}
 
-    /** @param listens whether somebody seems to listen for the client with this id; messages are sent all the same */
+    /**
+     * Creates the store.
+     *
+     * @param listens whether somebody seems to listen for the client with this id; messages are sent all the same
+     */
     public static InMemoryLeaseStore of(TimeSource clock, Predicate<String> listens) {
         return new InMemoryLeaseStore(clock, listens);
     }

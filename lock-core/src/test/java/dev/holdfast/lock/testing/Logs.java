@@ -21,7 +21,7 @@ public final class Logs extends Handler implements AutoCloseable {
         this.logger = logger;
     }
 
-    /** @param name of the logger; empty for all */
+    /** Records what the logger with this name logs; all loggers if the name is empty. */
     public static Logs of(String name) {
         AsyncLog.flush();
         Logs logs = new Logs(Logger.getLogger(name));

@@ -30,6 +30,8 @@ public final class Remote {
     }
 
     /**
+     * Returns a proxy for the store.
+     *
      * @param type the store's interface
      * @param server executes the requests
      * @param replies delivers their answers
@@ -43,6 +45,7 @@ public final class Remote {
                 (proxy, method, arguments) -> remote.call(method, arguments)));
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // the proxy returns the future to its caller
     private Object call(Method method, Object[] arguments) throws Throwable {
         if (method.getReturnType() == CompletionStage.class) {
             CompletableFuture<Object> answer = new CompletableFuture<>();

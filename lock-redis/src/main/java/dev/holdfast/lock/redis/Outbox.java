@@ -161,6 +161,7 @@ final class Outbox {
     }
 
     /** Sends a shared command that changes nothing: an owner that does not exist leaves these locks. */
+    @SuppressWarnings("FutureReturnValueIgnored") // after a failure commands stay unshared
     private void rehearse(List<Step> steps) {
         nextRehearsal = time.nanos() + BETWEEN_REHEARSALS.toNanos();
         Futures.ask(() -> together(steps, step -> LockScripts.leaving("nobody")))
@@ -171,6 +172,7 @@ final class Outbox {
         send(List.of(step));
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback handles the failure
     private void send(List<Step> steps) {
         underWay.incrementAndGet();
         Futures.ask(() -> command(steps)).whenComplete((reply, failure) -> {

@@ -5,6 +5,7 @@ import dev.holdfast.lock.spi.OwnerId;
 import java.util.List;
 
 /** Three clients, and what each of them wants of a name. */
+@SuppressWarnings("ImmutableEnumChecker") // the list is unmodifiable
 enum Owners {
     LOCK(Mode.LOCK, Mode.LOCK, Mode.LOCK),
 

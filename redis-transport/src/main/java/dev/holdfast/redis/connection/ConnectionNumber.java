@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Ways to ask a server for the number of a connection. After a reconnect it is another one. */
+@SuppressWarnings("ImmutableEnumChecker") // the list is unmodifiable
 enum ConnectionNumber {
     OF_CLIENT("CLIENT", "ID"),
 

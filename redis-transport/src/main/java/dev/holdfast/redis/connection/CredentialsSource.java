@@ -111,6 +111,7 @@ public final class CredentialsSource {
         if (next == null && !asking && !logins.isEmpty()) next = time.schedule(interval, this::look);
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback handles the failure
     private void look() {
         lock.lock();
         try {

@@ -29,6 +29,7 @@ public final class RoleCheck {
 
     private static final String REASON = "the server has become a replica, though it takes writes";
 
+    @SuppressWarnings("StaticAssignmentOfThrowable") // a reply, whose stack trace nobody reads
     private static final ErrorReply DEMOTED = ErrorReply.equivalent(Kind.REPLICA, REASON);
 
     private final CommandConnection connection;

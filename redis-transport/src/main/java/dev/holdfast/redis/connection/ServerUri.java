@@ -135,7 +135,7 @@ public final class ServerUri {
                         + (parts.group(5) == null ? "" : '#' + parts.group(5));
         if (scheme == Scheme.SOCKET) socket = socket(names, path);
         else if (path.length() > 1) database = database(path.substring(1));
-        if (parts.group(4) != null) for (String each : parts.group(4).split("[&;]")) readParameter(each);
+        if (parts.group(4) != null) for (String each : parts.group(4).split("[&;]", 0)) readParameter(each);
         if (parts.group(5) != null) readPrimary(decoded(parts.group(5)));
         if (socket == null) for (String host : names.split(",", -1)) hosts.add(host(host.strip()));
         if (scheme.sentinel && (primary == null || primary.isEmpty()))

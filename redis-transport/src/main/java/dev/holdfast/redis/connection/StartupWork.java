@@ -32,6 +32,7 @@ final class StartupWork {
     }
 
     /** Adds the time since the last call if threads of this JVM have worked in it. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread writes
     void look() {
         long now = TimeSource.system().nanos();
         if (now - BEGUN > STARTUP) return;

@@ -67,6 +67,7 @@ final class Polling implements SelectStrategy {
     }
 
     @Override
+    @SuppressWarnings("ThreadPriorityCheck") // lets a server on the same core run
     public int calculateStrategy(IntSupplier selectNow, boolean hasTasks) throws Exception {
         if (!begun) {
             begun = true;

@@ -74,7 +74,7 @@ class CheckedPubSubTest {
         public void close() {}
     }
 
-    private final class Messages implements PubSubConnection {
+    private static final class Messages implements PubSubConnection {
 
         private String server = "one";
         private boolean leadsToAnother = true;

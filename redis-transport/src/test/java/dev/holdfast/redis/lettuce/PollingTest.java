@@ -90,6 +90,7 @@ class PollingTest {
     }
 
     @Test
+    @SuppressWarnings("FutureReturnValueIgnored") // nothing waits for the shutdown
     void theEventLoopsAskIt() throws InterruptedException {
         CountDownLatch asked = new CountDownLatch(1);
         PollingEventLoops loops = new PollingEventLoops(1, DefaultThreadFactory::new, () -> (selectNow, hasTasks) -> {

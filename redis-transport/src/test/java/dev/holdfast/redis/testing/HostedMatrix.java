@@ -23,9 +23,6 @@ public abstract class HostedMatrix {
     private static final String INSPECTION =
             "RedisContracts\\$(Inspection|Deadlock|ForceRelease|Names|YieldRequest|ObservedLeader) .*";
 
-    /** Ask for the run of the server within a script, which another service refuses. */
-    private static final String REGIONS = "RedisRegional\\w*Test.*";
-
     @TestFactory
     List<DynamicNode> services() throws IOException, URISyntaxException {
         List<DynamicNode> services = new ArrayList<>();

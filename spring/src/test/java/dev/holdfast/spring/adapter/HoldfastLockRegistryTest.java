@@ -27,6 +27,7 @@ import org.springframework.integration.support.leader.LockRegistryLeaderInitiato
 import org.springframework.integration.support.locks.DistributedLock;
 
 /** The registry in place of Spring Integration's own. */
+@SuppressWarnings("LockNotBeforeTry") // the clients are closed after each test
 class HoldfastLockRegistryTest {
 
     private final RedisServer server = RedisServer.shared();

@@ -13,6 +13,7 @@ import dev.holdfast.spring.LockTemplate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -132,7 +133,7 @@ class AutoConfigurationTest {
                     .orElseThrow()
                     .release()
                     .toString()
-                    .toLowerCase());
+                    .toLowerCase(Locale.ROOT));
         }
     }
 

@@ -35,6 +35,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @Fork(1)
 @Warmup(iterations = 3, time = 2)
 @Measurement(iterations = 5, time = 2)
+@SuppressWarnings("NullAway.Init") // JMH sets the fields
 public class LockAndCounterBenchmark {
 
     @Param({"LETTUCE", "REDISSON", "HOLDFAST", "HOLDFAST_REDISSON"})

@@ -61,6 +61,7 @@ class KafkaTest {
     }
 
     /** Each payment once or twice, on any partition, up to ten places from where it belongs. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the test waits for every record to arrive
     private void pay(KafkaProducer<String, String> producer, int from, int to) {
         List<Map.Entry<Double, ProducerRecord<String, String>>> sent = new ArrayList<>();
         for (int number = from; number <= to; number++)

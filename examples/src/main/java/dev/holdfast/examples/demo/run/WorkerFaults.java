@@ -219,11 +219,12 @@ final class WorkerFaults implements Page.Buttons {
     private Optional<String> objection(Member worker, String verb) {
         String state = runState.stateOf(worker.number());
         boolean paused = state.equals("paused");
-        if (!worker.jvm().isAlive() || !paused && !state.equals("running")) {
+        if (!worker.jvm().isAlive() || (!paused && !state.equals("running"))) {
             return Optional.of(" is not running, but " + state);
         }
         boolean last = crew.members().stream()
-                .noneMatch(other -> other != worker && other.jvm().isAlive());
+                .noneMatch(other ->
+                        other.number() != worker.number() && other.jvm().isAlive());
         return switch (verb) {
             case "kill" -> last ? Optional.of(" is the last one: somebody has to finish the orders") : Optional.empty();
             case "pause" -> paused ? Optional.of(" is paused already") : Optional.empty();

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
         title = "likes that are counted on two continents, through a bad link",
         trouble = "A like whose answer was lost is sent to the other continent again, and counts twice there.",
         cure = "Each continent counts its own likes, and tells the other its sums, as often as it likes.")
+@SuppressWarnings("NullAway") // open() sets the fields before the race uses them
 final class TwoContinents implements Race {
 
     private static final String LIKES = "likes";

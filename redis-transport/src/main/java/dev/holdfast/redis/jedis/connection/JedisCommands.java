@@ -126,6 +126,7 @@ final class JedisCommands implements CommandConnection, ReconnectingWire.Reader 
     }
 
     /** One connection, and what it has not answered yet. */
+    @SuppressWarnings("NonAtomicVolatileUpdate") // each counter has one writer at a time
     private static final class Link {
 
         private final Wire wire;

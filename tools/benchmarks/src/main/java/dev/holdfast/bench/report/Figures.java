@@ -40,7 +40,7 @@ public record Figures(
      */
     public record WorkFigures(String id, String title, Map<String, Sample> contenders, List<Ratio> ratios) {
 
-        /** @param rounds the results of each contender */
+        /** Sums up {@code rounds}, the results of each contender. */
         public static WorkFigures of(
                 String id, String title, Map<String, List<Sample>> rounds, List<Expectation> expectations) {
             Map<String, Sample> medians = new LinkedHashMap<>();

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 
 /** What a client costs: its start, the locks that it holds, and the callers that wait. */
+@SuppressWarnings("ReachabilityFenceUsage") // after an exception nothing is measured
 public final class ClientTrials {
 
     /** Not counted, because the first ones also load classes. */
@@ -90,7 +91,7 @@ public final class ClientTrials {
                 Gate.Held hold = holder.lock(name).acquire();
                 Gate gate = library.lock(name);
                 Sample sample = heapOfEach(name, (waiters, kept) -> {
-                    for (String waiter : waiters) kept.add(gate.acquireAsync());
+                    for (int i = 0; i < waiters.size(); i++) kept.add(gate.acquireAsync());
                 });
                 hold.release();
                 return sample;

@@ -17,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
+import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -248,7 +249,7 @@ public final class CheckCommand extends DemoCommand {
                         "demo-runs",
                         "check-"
                                 + DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT)
-                                        .format(LocalDateTime.now()));
+                                        .format(LocalDateTime.now(ZoneId.systemDefault())));
         try (Stream<Path> files = Files.exists(folder) ? Files.list(folder) : Stream.empty()) {
             if (files.findAny().isPresent()) {
                 throw refusal("--out must be a new or an empty folder, and " + folder + " has files");

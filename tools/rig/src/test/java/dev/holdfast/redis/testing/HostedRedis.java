@@ -19,6 +19,7 @@ public final class HostedRedis implements AutoCloseable {
     private static final String CLIENT = "tenant";
 
     /** The services that differ in what matters here. */
+    @SuppressWarnings("ImmutableEnumChecker") // the lists are unmodifiable
     public enum Service {
         /** Google Memorystore for Redis: no CLIENT and no CONFIG, eviction of keys with an expiry. */
         MEMORYSTORE(

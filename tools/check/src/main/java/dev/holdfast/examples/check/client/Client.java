@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -76,7 +77,7 @@ public final class Client {
         } else if (order instanceof Order.Cling cling) {
             clinging.set(cling.now());
         } else if (order instanceof Order.Written written) {
-            writes.get(written.who()).release();
+            Objects.requireNonNull(writes.get(written.who())).release();
         } else {
             new Thread(this::end).start();
         }
@@ -84,7 +85,7 @@ public final class Client {
 
     private void write(String who, String name, long token) throws InterruptedException {
         parent.send(new Task.Write(who, name, token));
-        writes.get(who).acquire();
+        Objects.requireNonNull(writes.get(who)).acquire();
     }
 
     /** Connects as soon as the server lets it: a client may be started while something is broken. */

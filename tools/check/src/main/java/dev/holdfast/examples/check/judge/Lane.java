@@ -9,6 +9,7 @@ import java.util.TreeMap;
  *
  * @param shares one for each of equally long parts of the run, from 0 to 1
  */
+@SuppressWarnings("ArrayRecordComponent") // lanes are drawn, never compared
 public record Lane(String lock, double[] shares) {
 
     private static final int PARTS = 300;

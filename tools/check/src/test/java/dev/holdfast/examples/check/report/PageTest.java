@@ -51,7 +51,7 @@ final class PageTest {
     @Test
     void saysWhichGuaranteesItIsAbout() throws IOException {
         Path page = Path.of("../../docs/guarantees.md");
-        String features = Files.readString(page).split("\n## Locks\n")[1];
+        String features = Files.readString(page).split("\n## Locks\n", 2)[1];
         List<String> promised = features.lines()
                 .filter(line -> line.startsWith("##"))
                 .map(line -> line.replaceFirst("#+ ", ""))
