@@ -87,7 +87,11 @@ class QuorumRecoveryTest {
     void theWaitOfARestartedMemberRunsWhileAllClientsAreIdle() {
         Client idle = quorum.client();
         lockAndRelease(idle);
+        int requests = idle.connections.get(0).calls().size();
         startEmpty(0, idle);
+        assertThat(idle.connections.get(0).calls())
+                .as("a Redis server starts its wait with the first request")
+                .hasSizeGreaterThan(requests);
         quorum.time.advance(BETWEEN_RESTARTS);
         stop(1, idle);
         lockAndRelease(idle);
@@ -191,10 +195,10 @@ class QuorumRecoveryTest {
     void memberListsFromBeforeALongPauseAreRequestedAgain() {
         Client client = quorum.client();
         lockAndRelease(client);
-        quorum.time.advance(LEASE);
         client.connections.forEach(member -> member.fault(Verb.INTRODUCE, Fault.HELD_REPLY));
-        CompletionStage<Reply> reply = client.store.acquire("a", new OwnerId("c", 1, LEASE), LEASE, false);
+        client.connections.get(0).resumed();
         client.process.pause(LEASE);
+        CompletionStage<Reply> reply = client.store.acquire("a", new OwnerId("c", 1, LEASE), LEASE, false);
         client.connections.forEach(member -> member.fault(Verb.INTRODUCE, Fault.SILENT));
         client.connections.forEach(member -> member.letGo());
         assertThatThrownBy(() -> quorum.await(reply)).hasMessageContaining("only 0 of 3 members");

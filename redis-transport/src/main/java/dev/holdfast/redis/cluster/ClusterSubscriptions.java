@@ -1,5 +1,7 @@
 package dev.holdfast.redis.cluster;
 
+import dev.holdfast.lock.internal.CallbackExecutors;
+import java.util.concurrent.Executor;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
@@ -32,6 +34,7 @@ final class ClusterSubscriptions {
     private final NodeTable nodes;
     private final ConnectAttempt attempt;
     private final TimeSource time;
+    private final Executor blockingTasks;
     private final Runnable onConnectionDown;
     private final MovableSubscriptions subscriptions = new MovableSubscriptions();
 
@@ -49,11 +52,12 @@ final class ClusterSubscriptions {
      * @param onConnectionDown runs at each check that finds the connection down
      */
     ClusterSubscriptions(
-            Connector connector, NodeTable nodes, ConnectAttempt attempt, TimeSource time, Runnable onConnectionDown) {
+            Connector connector, NodeTable nodes, ConnectAttempt attempt, TimeSource time, Executor blockingTasks, Runnable onConnectionDown) {
         this.connector = connector;
         this.nodes = nodes;
         this.attempt = attempt;
         this.time = time;
+        this.blockingTasks = blockingTasks;
         this.onConnectionDown = onConnectionDown;
     }
 
@@ -89,13 +93,10 @@ final class ClusterSubscriptions {
         }
     }
 
-    /** Moves the subscriptions to another node if the current one is unusable. Does not block: the move has its own thread. */
+    /** Moves the subscriptions to another node if the current one is unusable. Does not block: the move runs on the executor. */
     void moveIfUnusable() {
         if (closed || subscriptions.isEmpty() || isUsable()) return;
-        if (!moving.compareAndSet(false, true)) return;
-        Thread thread = new Thread(this::move, "holdfast-subscribe");
-        thread.setDaemon(true);
-        thread.start();
+        if (moving.compareAndSet(false, true)) CallbackExecutors.run(blockingTasks, this::move);
     }
 
     void reset() {

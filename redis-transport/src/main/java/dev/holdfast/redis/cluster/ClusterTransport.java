@@ -1,5 +1,7 @@
 package dev.holdfast.redis.cluster;
 
+import dev.holdfast.lock.internal.CallbackExecutors;
+import java.util.concurrent.Executor;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.ConnectionStatus;
 import dev.holdfast.lock.internal.Failures;
@@ -48,18 +50,24 @@ public final class ClusterTransport implements RedisTransport {
     /** The longest that unreachable primaries delay {@link #open}. */
     private static final long MAX_PRIMARY_WAIT = Duration.ofSeconds(1).toNanos();
 
-    private final TimeSource time = TimeSource.system();
+    private final TimeSource time;
     private final Duration timeout;
     private final NodeTable nodes;
     private final TopologyRefresher refresher;
     private final ClusterSubscriptions subscriptions;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    private ClusterTransport(Connector servers, List<Address> seeds, ConnectAttempt attempt, Duration timeout) {
+    /**
+     * Creates a transport that knows no node until {@link #start()} has completed.
+     *
+     * @param blockingTasks moves the subscriptions
+     */
+    ClusterTransport(Connector servers, List<Address> seeds, ConnectAttempt attempt, Duration timeout, TimeSource time, Executor blockingTasks) {
+        this.time = time;
         NodeConnector connector = new NodeConnector(servers, seeds);
         this.timeout = timeout;
         nodes = new NodeTable(connector, seeds, time, timeout);
-        subscriptions = new ClusterSubscriptions(connector, nodes, attempt, time, this::refreshTopology);
+        subscriptions = new ClusterSubscriptions(connector, nodes, attempt, time, blockingTasks, this::refreshTopology);
         refresher = new TopologyRefresher(time, () -> nodes.toQuery(subscriptions.node()), topology -> {
             connector.learn(topology);
             nodes.apply(topology);
@@ -90,15 +98,20 @@ public final class ClusterTransport implements RedisTransport {
      */
     public static ClusterTransport open(
             Connector connector, List<Address> seeds, ConnectAttempt attempt, Duration commandTimeout) {
-        ClusterTransport cluster = new ClusterTransport(connector, seeds, attempt, commandTimeout);
+        ClusterTransport cluster = new ClusterTransport(connector, seeds, attempt, commandTimeout, TimeSource.system(), CallbackExecutors.DEFAULT);
         try {
-            attempt.await(cluster.refresher.begin(), "cannot connect to the cluster at " + attempt.target());
+            attempt.await(cluster.start(), "cannot connect to the cluster at " + attempt.target());
             cluster.nodes.awaitPrimaries(Math.min(MAX_PRIMARY_WAIT, attempt.remaining()));
             return cluster;
         } catch (RuntimeException e) {
             cluster.close();
             throw e;
         }
+    }
+
+    /** Starts to query the topology; completes with the first one. */
+    CompletableFuture<Void> start() {
+        return refresher.begin();
     }
 
     @Override

@@ -36,11 +36,16 @@ public final class ServerTransport implements RedisTransport {
 
     /** The transport closes both connections when it is closed. */
     public ServerTransport(CommandConnection connection, PubSubConnection pubSub, ServerTraits traits) {
+        this(connection, pubSub, traits, TimeSource.system());
+    }
+
+    /** As the other constructor, on the given clock. */
+    public ServerTransport(CommandConnection connection, PubSubConnection pubSub, ServerTraits traits, TimeSource time) {
         this.connection = connection;
-        this.pubSub = new CheckedPubSub(connection, pubSub, TimeSource.system());
+        this.pubSub = new CheckedPubSub(connection, pubSub, time);
         this.traits = traits;
         this.shortcuts = new Shortcuts(connection);
-        this.role = new RoleCheck(connection, TimeSource.system());
+        this.role = new RoleCheck(connection, time);
         this.replicationWaits = new ReplicationWaits(connection::openAnother);
         connection.whenReopened(this::reopened);
     }

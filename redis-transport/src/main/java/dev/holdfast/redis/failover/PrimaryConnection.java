@@ -1,5 +1,6 @@
 package dev.holdfast.redis.failover;
 
+import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.ServerTraits;
@@ -12,8 +13,8 @@ import dev.holdfast.redis.connection.ServerTransport;
 record PrimaryConnection(
         Address address, CommandConnection connection, PubSubConnection pubSub, RedisTransport transport) {
 
-    PrimaryConnection(Address address, CommandConnection connection, PubSubConnection pubSub, ServerTraits traits) {
-        this(address, connection, new ServerTransport(connection, pubSub, traits));
+    PrimaryConnection(Address address, CommandConnection connection, PubSubConnection pubSub, ServerTraits traits, TimeSource time) {
+        this(address, connection, new ServerTransport(connection, pubSub, traits, time));
     }
 
     private PrimaryConnection(Address address, CommandConnection connection, ServerTransport transport) {

@@ -18,6 +18,9 @@ public interface PrimaryResolver extends AutoCloseable {
      */
     CompletionStage<PrimaryStatus> resolve();
 
+    /** Runs the task, which must not block, when a call of {@link #resolve} would name a new primary. Only a hint. */
+    default void whenChanged(Runnable task) {}
+
     /** Closes the connections. Idempotent. */
     @Override
     void close();

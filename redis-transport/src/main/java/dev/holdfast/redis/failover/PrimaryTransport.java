@@ -61,8 +61,9 @@ public final class PrimaryTransport implements RedisTransport {
     private static final long FAILOVER_INTERVAL = Duration.ofMillis(100).toNanos();
     private static final long MIN_INTERVAL = Duration.ofMillis(50).toNanos();
 
-    private final TimeSource time = TimeSource.system();
-    private final Succession succession = new Succession(time);
+    private final TimeSource time;
+    private final Executor blockingTasks;
+    private final Succession succession;
     private final PrimaryResolver resolver;
     private final Connector connector;
     private final Duration connectTimeout;
@@ -71,7 +72,7 @@ public final class PrimaryTransport implements RedisTransport {
 
     private final AtomicBoolean resolving = new AtomicBoolean();
     private final AtomicReference<Subscription> nextResolve = new AtomicReference<>(() -> {});
-    private volatile long lastResolvedNanos = time.nanos();
+    private volatile long lastResolvedNanos;
 
     /** Guards {@code targetAddress} and {@code serving}. No thread blocks while it holds this lock. */
     private final ReentrantLock lock = new ReentrantLock();
@@ -81,10 +82,25 @@ public final class PrimaryTransport implements RedisTransport {
     private volatile @Nullable Throwable lastFailure;
     private volatile boolean closed;
 
-    private PrimaryTransport(PrimaryResolver resolver, Connector connector, Duration connectTimeout) {
+    private PrimaryTransport(PrimaryResolver resolver, Connector connector, Duration connectTimeout, TimeSource time, Executor blockingTasks) {
+        this.time = time;
+        this.blockingTasks = blockingTasks;
+        this.succession = new Succession(time);
         this.resolver = resolver;
         this.connector = connector;
         this.connectTimeout = connectTimeout;
+    }
+
+    /**
+     * Starts to look for the primary, without blocking.
+     *
+     * @param blockingTasks subscribes and closes connections
+     */
+    static PrimaryTransport start(PrimaryResolver resolver, Connector connector, Duration connectTimeout, TimeSource time, Executor blockingTasks) {
+        PrimaryTransport transport = new PrimaryTransport(resolver, connector, connectTimeout, time, blockingTasks);
+        resolver.whenChanged(transport::resolve);
+        transport.resolve();
+        return transport;
     }
 
     /**
@@ -94,10 +110,9 @@ public final class PrimaryTransport implements RedisTransport {
      * @throws BackendUnavailableException if no primary is reachable, or it refuses
      */
     public static PrimaryTransport connect(PrimaryResolver resolver, Connector connector, ConnectAttempt attempt) {
-        PrimaryTransport transport = new PrimaryTransport(resolver, connector, attempt.timeout());
+        PrimaryTransport transport = start(resolver, connector, attempt.timeout(), TimeSource.system(), CallbackExecutors.DEFAULT);
         String summary = "cannot connect to " + attempt.target();
         try {
-            transport.resolve();
             // Slightly before the attempt's own timeout, whose exception would not contain the reason.
             transport.time.schedule(attempt.remaining() * 9 / 10, transport::giveUpConnecting);
             attempt.await(transport.firstTraits, summary);
@@ -130,10 +145,12 @@ public final class PrimaryTransport implements RedisTransport {
     }
 
     private <T> CompletionStage<T> send(Script script, Function<RedisTransport, CompletionStage<T>> command) {
+        // In this order: a confirmation that is read after the server might be that of its successor.
+        CompletionStage<?> answer = succession.nextAnswer();
+        boolean confirmed = succession.isConfirmed();
         PrimaryConnection server = serving;
         if (server == null) return noPrimary();
-        if (!succession.isConfirmed()) {
-            CompletionStage<?> answer = succession.nextAnswer();
+        if (!confirmed) {
             resolve();
             return answer.thenCompose(any -> send(script, command));
         }
@@ -218,6 +235,7 @@ public final class PrimaryTransport implements RedisTransport {
         }
         nextResolve.get().close();
         resolver.close();
+        succession.wakeWaiters();
         if (server != null) server.close();
     }
 
@@ -226,15 +244,17 @@ public final class PrimaryTransport implements RedisTransport {
         if (closed || !resolving.compareAndSet(false, true)) return;
         long asked = time.nanos();
         lastResolvedNanos = asked;
-        PrimaryConnection server = serving;
-        resolver.resolve().whenComplete((status, failure) -> {
+        Futures.ask(resolver::resolve).whenComplete((status, failure) -> {
+            // Before the next resolution may start, so that an older status never overwrites a newer one.
+            if (failure == null) follow(status, asked);
             resolving.set(false);
             if (failure == null) {
-                follow(status, asked);
                 succession.confirmed(asked);
             } else {
                 recordFailure(Futures.cause(failure));
+                PrimaryConnection server = serving;
                 if (server != null) succession.unknown(server.address(), Futures.cause(failure));
+                else succession.wakeWaiters();
             }
             boolean steady = failure == null && !status.suspectedDown() && serving != null;
             resolveAfter(steady ? INTERVAL : FAILOVER_INTERVAL);
@@ -248,7 +268,9 @@ public final class PrimaryTransport implements RedisTransport {
     private void resolveAfter(long interval) {
         if (closed) return;
         // Random, so that clients do not all ask at the same time.
-        long delay = interval * 3 / 4 + ThreadLocalRandom.current().nextLong(interval / 2);
+        long period = interval * 3 / 4 + ThreadLocalRandom.current().nextLong(interval / 2);
+        // From the start of the last resolution, which is also when its confirmation began to age.
+        long delay = Math.max(MIN_INTERVAL, lastResolvedNanos + period - time.nanos());
         nextResolve.getAndSet(time.schedule(delay, this::resolve)).close();
     }
 
@@ -307,7 +329,7 @@ public final class PrimaryTransport implements RedisTransport {
                 .whenComplete((traits, failure) -> {
                     if (failure == null) {
                         moveSubscriptions(new PrimaryConnection(
-                                primary, connection, connector.openPubSub(primary, connectTimeout), traits));
+                                primary, connection, connector.openPubSub(primary, connectTimeout), traits, time));
                         return;
                     }
                     runAsync(connection::close);
@@ -333,8 +355,8 @@ public final class PrimaryTransport implements RedisTransport {
     }
 
     /** Runs a task that may block on another thread. */
-    private static void runAsync(Runnable task) {
-        CallbackExecutors.run(CallbackExecutors.DEFAULT, task);
+    private void runAsync(Runnable task) {
+        CallbackExecutors.run(blockingTasks, task);
     }
 
     /** Returns false, and closes the connections, if another server is the primary by now. */

@@ -53,6 +53,13 @@ final class SentinelPoll {
         });
     }
 
+    /** Records an answer to an earlier poll. It counts only if its configuration is new, and not towards a majority. */
+    void answeredLate(SentinelView view) {
+        update(() -> {
+            if (view.epoch() > highestEpochSeen && (newest == null || view.epoch() > newest.epoch())) newest = view;
+        });
+    }
+
     /** Records that one Sentinel cannot be asked. */
     void failed(Throwable cause) {
         update(() -> {

@@ -1,7 +1,8 @@
 package dev.holdfast.redis.failover;
 
+import dev.holdfast.lock.internal.TimerQueue;
+import dev.holdfast.lock.internal.ReplyTimeout;
 import dev.holdfast.lock.internal.Futures;
-import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.connection.CommandConnection;
 import java.time.Duration;
@@ -18,14 +19,17 @@ import org.jspecify.annotations.Nullable;
  * Resolves a primary through its Sentinels. All of them are asked at the same time, each on a connection that stays
  * open for the next query. A Sentinel that does not answer is connected to anew.
  *
+ * <p>A poll does not wait for a minority that was slow the last time, nor for any Sentinel that was silent. Their replies are
+ * still read: one with a newer configuration is {@linkplain #whenChanged reported} as soon as it arrives.
+ *
  * @see SentinelPoll which answer is accepted
  * @see <a href="https://redis.io/docs/latest/develop/reference/sentinel-clients/">Guidelines for Redis clients with
  *     support for Redis Sentinel</a>. They accept the first answer, which is wrong if that Sentinel is cut off
  */
 public final class Sentinels implements PrimaryResolver {
 
-    /** After this long the answers of a majority suffice, if it is not known who answers. */
-    private static final Duration MAJORITY_AFTER = Duration.ofMillis(100);
+    /** How long a poll waits for more than a majority: the missing Sentinel may be the only one that knows of a new primary. */
+    private static final Duration GRACE = Duration.ofMillis(100);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
@@ -33,6 +37,20 @@ public final class Sentinels implements PrimaryResolver {
     private final List<SentinelConnection> sentinels;
     private final TimeSource time;
     private final AtomicLong highestEpochSeen = new AtomicLong(-1);
+    private final TimerQueue timers;
+
+    /** A newer configuration that arrived after its poll had ended. */
+    private final AtomicReference<@Nullable SentinelView> lateView = new AtomicReference<>();
+
+    private volatile @Nullable SentinelPoll latestPoll;
+    private volatile Runnable changed = () -> {};
+
+    /** How a Sentinel replied to the last query. */
+    private enum Pace {
+        PROMPT,
+        SLOW,
+        SILENT
+    }
 
     /**
      * @param name the primary's name in the configuration of the Sentinels
@@ -42,56 +60,88 @@ public final class Sentinels implements PrimaryResolver {
         this.name = name;
         this.sentinels = connectors.stream().map(SentinelConnection::new).toList();
         this.time = time;
+        this.timers = new TimerQueue(time);
     }
 
     @Override
     public CompletionStage<PrimaryStatus> resolve() {
         SentinelPoll poll = new SentinelPoll(sentinels.size(), highestEpochSeen.get());
-        List<CompletableFuture<SentinelView>> views =
-                sentinels.stream().map(sentinel -> sentinel.query(name)).toList();
-        Subscription majorityTimer = acceptMajority(poll, views);
-        Subscription timeoutTimer = time.schedule(TIMEOUT.toNanos(), () -> {
-            for (int i = 0; i < views.size(); i++)
-                if (!views.get(i).isDone()) {
-                    sentinels.get(i).answers = false;
-                    sentinels.get(i).dropSilent();
-                }
-            poll.end();
-        });
-        CompletableFuture.allOf(views.toArray(CompletableFuture[]::new)).whenComplete((all, any) -> {
-            majorityTimer.close();
-            timeoutTimer.close();
-        });
-        views.forEach(view -> view.whenComplete((answer, failure) -> {
-            if (failure == null) poll.answered(answer);
-            else poll.failed(Futures.cause(failure));
-        }));
-        return poll.result().thenApply(view -> {
+        CompletionStage<PrimaryStatus> status = poll.result().thenApply(view -> {
             highestEpochSeen.set(view.epoch());
             return view.status();
         });
+        latestPoll = poll;
+        SentinelView late = lateView.getAndSet(null);
+        if (late != null) poll.answeredLate(late);
+        List<Pace> paces = sentinels.stream().map(sentinel -> sentinel.pace).toList();
+        List<CompletableFuture<Boolean>> replies =
+                sentinels.stream().map(sentinel -> query(sentinel, poll)).toList();
+        endEarly(poll, replies, paces);
+        ReplyTimeout grace = ReplyTimeout.start(timers, time, GRACE.toNanos(), poll::acceptMajority);
+        ReplyTimeout timeout = ReplyTimeout.start(timers, time, TIMEOUT.toNanos(), () -> {
+            for (int i = 0; i < replies.size(); i++)
+                if (!replies.get(i).isDone()) sentinels.get(i).dropSilent();
+            poll.end();
+        });
+        allOf(replies).thenRun(() -> {
+            grace.cancel();
+            timeout.cancel();
+        });
+        return status;
     }
 
-    /**
-     * The answers of a majority suffice when all Sentinels have answered that did the last time: the one that misses may be
-     * the only one that knows of a new primary. After a while they suffice if it is not known who answers.
-     */
-    private Subscription acceptMajority(SentinelPoll poll, List<CompletableFuture<SentinelView>> views) {
-        List<CompletableFuture<SentinelView>> expected = new ArrayList<>();
-        for (int i = 0; i < views.size(); i++) {
-            SentinelConnection sentinel = sentinels.get(i);
-            if (sentinel.answers) expected.add(views.get(i));
-            views.get(i).whenComplete((view, failure) -> sentinel.answers = failure == null);
+    /** Completes after the poll has counted the reply, with whether there was one. */
+    private CompletableFuture<Boolean> query(SentinelConnection sentinel, SentinelPoll poll) {
+        long sent = time.nanos();
+        return sentinel.query(name).handle((view, failure) -> {
+            if (failure != null) {
+                sentinel.pace = Pace.SILENT;
+                poll.failed(Futures.cause(failure));
+                return false;
+            }
+            sentinel.pace = time.nanos() - sent < GRACE.toNanos() ? Pace.PROMPT : Pace.SLOW;
+            boolean isLate = poll.result().isDone();
+            poll.answered(view);
+            if (isLate && view.epoch() > highestEpochSeen.get()) report(view);
+            return true;
+        });
+    }
+
+    /** Ends the poll when the Sentinels have replied that can be expected to. */
+    private static void endEarly(SentinelPoll poll, List<CompletableFuture<Boolean>> replies, List<Pace> paces) {
+        List<CompletableFuture<Boolean>> prompt = new ArrayList<>();
+        List<CompletableFuture<Boolean>> alive = new ArrayList<>();
+        for (int i = 0; i < replies.size(); i++) {
+            if (paces.get(i) == Pace.PROMPT) prompt.add(replies.get(i));
+            if (paces.get(i) != Pace.SILENT) alive.add(replies.get(i));
         }
-        if (2 * expected.size() <= views.size()) return time.schedule(MAJORITY_AFTER.toNanos(), poll::acceptMajority);
-        CompletableFuture.allOf(expected.toArray(CompletableFuture[]::new))
-                .whenComplete((all, any) -> poll.acceptMajority());
-        return () -> {};
+        if (2 * prompt.size() > replies.size()) allOf(prompt).thenRun(poll::acceptMajority);
+        allOf(alive).thenRun(() -> {
+            if (alive.stream().anyMatch(reply -> reply.getNow(false))) poll.end();
+        });
+    }
+
+    private static CompletionStage<Void> allOf(List<CompletableFuture<Boolean>> replies) {
+        return CompletableFuture.allOf(replies.toArray(CompletableFuture[]::new));
+    }
+
+    /** Passes a late reply to the poll that is running, or else to the next one. */
+    private void report(SentinelView view) {
+        lateView.set(view);
+        SentinelPoll running = latestPoll;
+        if (running != null && !running.result().isDone()) running.answeredLate(view);
+        else changed.run();
+    }
+
+    @Override
+    public void whenChanged(Runnable task) {
+        changed = task;
     }
 
     @Override
     public void close() {
         sentinels.forEach(SentinelConnection::close);
+        timers.disarmIfEmpty();
     }
 
     /** The connection to one Sentinel. */
@@ -101,8 +151,7 @@ public final class Sentinels implements PrimaryResolver {
         private final AtomicReference<@Nullable CompletableFuture<CommandConnection>> open = new AtomicReference<>();
         private volatile boolean closed;
 
-        /** Whether it answered the last question. */
-        private volatile boolean answers;
+        private volatile Pace pace = Pace.PROMPT;
 
         SentinelConnection(Supplier<CompletionStage<CommandConnection>> connector) {
             this.connector = connector;
@@ -123,6 +172,7 @@ public final class Sentinels implements PrimaryResolver {
 
         /** Drops the connection if it is open. One that is still being opened has a timeout of its own. */
         void dropSilent() {
+            pace = Pace.SILENT;
             CompletableFuture<CommandConnection> connection = open.get();
             if (connection != null && connection.isDone()) drop(connection);
         }

@@ -54,7 +54,7 @@ final class Succession {
         askedAt = asked;
         if (silent) LOG.log(Level.INFO, "it is known again who the primary is");
         silent = false;
-        goOn();
+        wakeWaiters();
     }
 
     /** @param server the primary in use */
@@ -67,10 +67,11 @@ final class Succession {
                     server,
                     reason.getMessage());
         silent = true;
-        goOn();
+        wakeWaiters();
     }
 
-    private void goOn() {
+    /** Completes {@link #nextAnswer()}, so that waiting commands look again. */
+    void wakeWaiters() {
         nextAnswer.getAndSet(new CompletableFuture<>()).complete(null);
     }
 

@@ -1,0 +1,129 @@
+package dev.holdfast.redis.failover;
+
+import dev.holdfast.lock.testing.PausableTime;
+import dev.holdfast.lock.testing.VirtualTime;
+import dev.holdfast.redis.Script;
+import dev.holdfast.redis.connection.Address;
+import dev.holdfast.redis.connection.CommandConnection;
+import dev.holdfast.redis.testing.FakeNetwork;
+import dev.holdfast.redis.testing.FakeNetwork.Link;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Two fake servers, three fake Sentinels, and clients with the real {@link PrimaryTransport} and {@link Sentinels}. */
+final class FakeSentinelGroup {
+
+    static final Script GRANT = Script.of("grant", "return {}");
+    static final Script RENEW = Script.of("renew", "return {}").asRenewal();
+
+    final VirtualTime time = new VirtualTime();
+    final Server old = new Server(1);
+    final Server next = new Server(2);
+    final List<Sentinel> sentinels = List.of(new Sentinel(11), new Sentinel(12), new Sentinel(13));
+
+    FakeSentinelGroup() {
+        next.isReplica = true;
+    }
+
+    /** A switch-over by hand: the old primary goes on taking writes. Only these Sentinels know of it. */
+    void promote(int... informed) {
+        next.isReplica = false;
+        for (int i : informed) sentinels.get(i).announce(next, 2);
+    }
+
+    void advance(long millis) {
+        time.advance(Duration.ofMillis(millis));
+    }
+
+    long millis() {
+        return time.elapsedNanos() / 1_000_000;
+    }
+
+    /** A script that a server has executed. */
+    record Execution(String what, long millis) {}
+
+    final class Server {
+
+        final Address address;
+        final List<Execution> executed = new ArrayList<>();
+        boolean isReplica;
+        boolean isReadOnly;
+
+        Server(int number) {
+            address = FakeNetwork.address(number);
+        }
+
+        private List<String> reply(List<String> command) {
+            if (!command.get(0).startsWith("EVAL"))
+                return FakeNetwork.handshake(command, "standalone", isReplica ? "replica" : "master");
+            if (isReadOnly) throw FakeNetwork.error("READONLY You can't write against a read only replica.");
+            executed.add(new Execution(command.get(command.size() - 1), millis()));
+            return List.of(address.toString());
+        }
+    }
+
+    final class Sentinel {
+
+        private final Address address;
+        private Server primary = old;
+        private long epoch = 1;
+        private long since = -Duration.ofHours(1).toMillis();
+        String flags = "master";
+        int polls;
+
+        Sentinel(int number) {
+            address = FakeNetwork.address(number);
+        }
+
+        void announce(Server server, long newEpoch) {
+            primary = server;
+            epoch = newEpoch;
+            since = millis();
+        }
+
+        private List<String> reply(List<String> command) {
+            if (!command.get(1).equals("MASTER")) return List.of(primary.address.host(), "" + primary.address.port());
+            polls++;
+            return List.of("flags", flags, "role-reported-time", "" + (millis() - since), "config-epoch", "" + epoch);
+        }
+    }
+
+    /** Starts a client, and gives it the time to connect. */
+    Client client() {
+        Client client = new Client();
+        advance(20);
+        return client;
+    }
+
+    final class Client {
+
+        final FakeNetwork network = new FakeNetwork(time);
+        final PausableTime process = new PausableTime(time);
+        final Link toOld = network.add(old.address, old::reply);
+        final Link toNext = network.add(next.address, next::reply);
+        final List<Link> toSentinels = new ArrayList<>();
+        final PrimaryTransport transport;
+
+        private Client() {
+            List<Supplier<CompletionStage<CommandConnection>>> connectors = new ArrayList<>();
+            for (Sentinel sentinel : sentinels) {
+                toSentinels.add(network.add(sentinel.address, sentinel::reply));
+                connectors.add(() -> network.connect(sentinel.address));
+            }
+            transport = PrimaryTransport.start(
+                    new Sentinels("main", connectors, process), network, FakeNetwork.TIMEOUT, process, Runnable::run);
+        }
+
+        CompletableFuture<List<String>> grant() {
+            return transport.evalsha(GRANT, List.of(), List.of("grant")).toCompletableFuture();
+        }
+
+        CompletableFuture<List<String>> renew() {
+            return transport.evalsha(RENEW, List.of(), List.of("renew")).toCompletableFuture();
+        }
+    }
+}
