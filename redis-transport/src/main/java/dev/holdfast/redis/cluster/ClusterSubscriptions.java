@@ -1,8 +1,7 @@
 package dev.holdfast.redis.cluster;
 
-import dev.holdfast.lock.internal.CallbackExecutors;
-import java.util.concurrent.Executor;
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.connection.CheckedPubSub;
@@ -13,6 +12,7 @@ import dev.holdfast.redis.connection.PubSubConnection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -52,7 +52,12 @@ final class ClusterSubscriptions {
      * @param onConnectionDown runs at each check that finds the connection down
      */
     ClusterSubscriptions(
-            Connector connector, NodeTable nodes, ConnectAttempt attempt, TimeSource time, Executor blockingTasks, Runnable onConnectionDown) {
+            Connector connector,
+            NodeTable nodes,
+            ConnectAttempt attempt,
+            TimeSource time,
+            Executor blockingTasks,
+            Runnable onConnectionDown) {
         this.connector = connector;
         this.nodes = nodes;
         this.attempt = attempt;

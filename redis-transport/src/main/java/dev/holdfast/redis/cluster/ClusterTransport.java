@@ -1,9 +1,8 @@
 package dev.holdfast.redis.cluster;
 
-import dev.holdfast.lock.internal.CallbackExecutors;
-import java.util.concurrent.Executor;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.ConnectionStatus;
+import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Copies;
@@ -26,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +62,13 @@ public final class ClusterTransport implements RedisTransport {
      *
      * @param blockingTasks moves the subscriptions
      */
-    ClusterTransport(Connector servers, List<Address> seeds, ConnectAttempt attempt, Duration timeout, TimeSource time, Executor blockingTasks) {
+    ClusterTransport(
+            Connector servers,
+            List<Address> seeds,
+            ConnectAttempt attempt,
+            Duration timeout,
+            TimeSource time,
+            Executor blockingTasks) {
         this.time = time;
         NodeConnector connector = new NodeConnector(servers, seeds);
         this.timeout = timeout;
@@ -98,7 +104,8 @@ public final class ClusterTransport implements RedisTransport {
      */
     public static ClusterTransport open(
             Connector connector, List<Address> seeds, ConnectAttempt attempt, Duration commandTimeout) {
-        ClusterTransport cluster = new ClusterTransport(connector, seeds, attempt, commandTimeout, TimeSource.system(), CallbackExecutors.DEFAULT);
+        ClusterTransport cluster = new ClusterTransport(
+                connector, seeds, attempt, commandTimeout, TimeSource.system(), CallbackExecutors.DEFAULT);
         try {
             attempt.await(cluster.start(), "cannot connect to the cluster at " + attempt.target());
             cluster.nodes.awaitPrimaries(Math.min(MAX_PRIMARY_WAIT, attempt.remaining()));

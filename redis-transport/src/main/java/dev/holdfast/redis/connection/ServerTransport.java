@@ -40,7 +40,8 @@ public final class ServerTransport implements RedisTransport {
     }
 
     /** As the other constructor, on the given clock. */
-    public ServerTransport(CommandConnection connection, PubSubConnection pubSub, ServerTraits traits, TimeSource time) {
+    public ServerTransport(
+            CommandConnection connection, PubSubConnection pubSub, ServerTraits traits, TimeSource time) {
         this.connection = connection;
         this.pubSub = new CheckedPubSub(connection, pubSub, time);
         this.traits = traits;

@@ -1,7 +1,7 @@
 package dev.holdfast.redis.failover;
 
-import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.ServerTraits;
 import dev.holdfast.redis.connection.Address;
@@ -13,7 +13,12 @@ import dev.holdfast.redis.connection.ServerTransport;
 record PrimaryConnection(
         Address address, CommandConnection connection, PubSubConnection pubSub, RedisTransport transport) {
 
-    PrimaryConnection(Address address, CommandConnection connection, PubSubConnection pubSub, ServerTraits traits, TimeSource time) {
+    PrimaryConnection(
+            Address address,
+            CommandConnection connection,
+            PubSubConnection pubSub,
+            ServerTraits traits,
+            TimeSource time) {
         this(address, connection, new ServerTransport(connection, pubSub, traits, time));
     }
 

@@ -82,7 +82,12 @@ public final class PrimaryTransport implements RedisTransport {
     private volatile @Nullable Throwable lastFailure;
     private volatile boolean closed;
 
-    private PrimaryTransport(PrimaryResolver resolver, Connector connector, Duration connectTimeout, TimeSource time, Executor blockingTasks) {
+    private PrimaryTransport(
+            PrimaryResolver resolver,
+            Connector connector,
+            Duration connectTimeout,
+            TimeSource time,
+            Executor blockingTasks) {
         this.time = time;
         this.blockingTasks = blockingTasks;
         this.succession = new Succession(time);
@@ -96,7 +101,12 @@ public final class PrimaryTransport implements RedisTransport {
      *
      * @param blockingTasks subscribes and closes connections
      */
-    static PrimaryTransport start(PrimaryResolver resolver, Connector connector, Duration connectTimeout, TimeSource time, Executor blockingTasks) {
+    static PrimaryTransport start(
+            PrimaryResolver resolver,
+            Connector connector,
+            Duration connectTimeout,
+            TimeSource time,
+            Executor blockingTasks) {
         PrimaryTransport transport = new PrimaryTransport(resolver, connector, connectTimeout, time, blockingTasks);
         resolver.whenChanged(transport::resolve);
         transport.resolve();
@@ -110,7 +120,8 @@ public final class PrimaryTransport implements RedisTransport {
      * @throws BackendUnavailableException if no primary is reachable, or it refuses
      */
     public static PrimaryTransport connect(PrimaryResolver resolver, Connector connector, ConnectAttempt attempt) {
-        PrimaryTransport transport = start(resolver, connector, attempt.timeout(), TimeSource.system(), CallbackExecutors.DEFAULT);
+        PrimaryTransport transport =
+                start(resolver, connector, attempt.timeout(), TimeSource.system(), CallbackExecutors.DEFAULT);
         String summary = "cannot connect to " + attempt.target();
         try {
             // Slightly before the attempt's own timeout, whose exception would not contain the reason.
@@ -246,7 +257,7 @@ public final class PrimaryTransport implements RedisTransport {
         lastResolvedNanos = asked;
         Futures.ask(resolver::resolve).whenComplete((status, failure) -> {
             // Before the next resolution may start, so that an older status never overwrites a newer one.
-            if (failure == null) follow(status, asked);
+            if (failure == null) follow(status);
             resolving.set(false);
             if (failure == null) {
                 succession.confirmed(asked);
@@ -274,14 +285,14 @@ public final class PrimaryTransport implements RedisTransport {
         nextResolve.getAndSet(time.schedule(delay, this::resolve)).close();
     }
 
-    private void follow(PrimaryStatus status, long asked) {
+    private void follow(PrimaryStatus status) {
         Address primary = status.primary();
         PrimaryConnection old;
         lock.lock();
         try {
             if (closed || primary.equals(targetAddress)) return;
             targetAddress = primary;
-            succession.begins(asked, status.announced());
+            succession.begins(status.announced());
             old = serving;
             serving = null;
         } finally {

@@ -1,8 +1,8 @@
 package dev.holdfast.redis.failover;
 
-import dev.holdfast.lock.internal.TimerQueue;
-import dev.holdfast.lock.internal.ReplyTimeout;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.ReplyTimeout;
+import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.connection.CommandConnection;
 import java.time.Duration;

@@ -40,13 +40,12 @@ final class Succession {
     }
 
     /**
-     * A new primary was named.
+     * A new primary was named. The pause counts from the reply: the request may have taken long to reach the Sentinel.
      *
-     * @param asked when the question was sent
      * @param announced for how long the answer has been the same
      */
-    void begins(long asked, Duration announced) {
-        grantsFrom = asked + Math.max(0, PAUSE - announced.toNanos());
+    void begins(Duration announced) {
+        grantsFrom = time.nanos() + Math.max(0, PAUSE - announced.toNanos());
     }
 
     /** The primary in use was named. */

@@ -64,7 +64,10 @@ class ClusterTransportTest {
     void aRefusalIsLeftToTheCallerAndRefreshesTheTopology(String error) {
         first.error = error;
         int queries = total(node -> node.topologyQueries);
-        assertThat(failureOf(0)).isInstanceOfSatisfying(BackendUnavailableException.class, e -> assertThat(e.isTransient()).isTrue());
+        assertThat(failureOf(0))
+                .isInstanceOfSatisfying(
+                        BackendUnavailableException.class,
+                        e -> assertThat(e.isTransient()).isTrue());
         assertThat(total(node -> node.received)).isEqualTo(1);
         assertThat(total(node -> node.topologyQueries)).isEqualTo(queries + 3);
     }
@@ -112,7 +115,8 @@ class ClusterTransportTest {
         cluster.advance(4900);
         assertThat(total(node -> node.topologyQueries)).isEqualTo(queries);
         while (total(node -> node.topologyQueries) == queries && cluster.time.step()) cluster.advance(5);
-        assertThat(cluster.time.elapsedNanos()).isLessThan(Duration.ofMillis(10_100).toNanos());
+        assertThat(cluster.time.elapsedNanos())
+                .isLessThan(Duration.ofMillis(10_100).toNanos());
         assertThat(total(node -> node.topologyQueries)).isEqualTo(queries + 3);
     }
 

@@ -1,6 +1,5 @@
 package dev.holdfast.redis.failover;
 
-import java.util.function.BooleanSupplier;
 import static dev.holdfast.redis.testing.Stages.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,7 +91,8 @@ class PrimaryTransportTest {
 
     private void advanceUntil(BooleanSupplier condition) {
         long end = group.millis() + 10_000;
-        while (!condition.getAsBoolean()) assertThat(group.time.step() && group.millis() < end).as("in time").isTrue();
+        while (!condition.getAsBoolean())
+            assertThat(group.time.step() && group.millis() < end).as("in time").isTrue();
     }
 
     private void assertServedBy(Server server, CompletableFuture<List<String>> call, long withinMillis) {
@@ -108,12 +109,26 @@ class PrimaryTransportTest {
                 client.grant(),
                 client.transport.eval(FakeSentinelGroup.GRANT, List.of(), List.of("grant")),
                 client.transport.evalThenWait(
-                        FakeSentinelGroup.GRANT, List.of(), List.of("grant"), new Copies(1, false), Duration.ofSeconds(1)));
+                        FakeSentinelGroup.GRANT,
+                        List.of(),
+                        List.of("grant"),
+                        new Copies(1, false),
+                        Duration.ofSeconds(1)));
         assertServedBy(group.next, client.renew(), 5);
         group.advance(800);
         assertThat(grants).noneMatch(grant -> grant.toCompletableFuture().isDone());
         group.advance(60);
-        assertThat(firstGrant(group.next) - announced).isBetween(1495L, 1505L);
+        assertThat(firstGrant(group.next) - announced).isBetween(1500L, 1505L);
+    }
+
+    @Test
+    void aPollThatIsSlowToArriveDoesNotShortenThePause() {
+        client.toSentinels.forEach(link -> link.roundTrip(Duration.ofMillis(400)));
+        group.advance(2000);
+        long announced = group.millis();
+        group.promote(0, 1, 2);
+        keepBusy(group, List.of(client), 4000);
+        assertThat(firstGrant(group.next) - announced).isGreaterThanOrEqualTo(1500);
     }
 
     @Test

@@ -21,7 +21,7 @@ class SuccessionTest {
         knowsLast.confirmed(time.nanos());
         // The new primary is announced right after the last answer that named the old one.
         time.advance(Duration.ofMillis(1));
-        knowsFirst.begins(time.nanos(), Duration.ZERO);
+        knowsFirst.begins(Duration.ZERO);
         knowsFirst.confirmed(time.nanos());
         assertThat(knowsFirst.untilGrants()).isPositive();
         while (knowsFirst.untilGrants() > 0) time.advance(Duration.ofMillis(1));
@@ -30,7 +30,7 @@ class SuccessionTest {
 
     @Test
     void aPrimaryThatWasAnnouncedLongAgoGrantsAtOnce() {
-        knowsFirst.begins(time.nanos(), LONG_AGO);
+        knowsFirst.begins(LONG_AGO);
         assertThat(knowsFirst.untilGrants()).isNotPositive();
     }
 

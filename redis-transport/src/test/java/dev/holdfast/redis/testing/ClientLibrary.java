@@ -32,25 +32,44 @@ import redis.clients.jedis.DefaultJedisClientConfig;
 public enum ClientLibrary {
     LETTUCE {
         @Override
-        Application open(String uri) {
-            if (isCluster(uri)) {
-                RedisClusterClient client = RedisClusterClient.create(uri);
-                return new Client(timeout -> LettuceTransport.of(client, timeout), client::shutdown);
-            }
+        public Application open(String uri) {
+            if (isCluster(uri)) return openCluster(uri);
             RedisClient client = RedisClient.create(uri);
+            return new Client(timeout -> LettuceTransport.of(client, timeout), client::shutdown);
+        }
+
+        @Override
+        public Application openCluster(String uri) {
+            RedisClusterClient client = RedisClusterClient.create(uri);
             return new Client(timeout -> LettuceTransport.of(client, timeout), client::shutdown);
         }
     },
     REDISSON {
         @Override
-        Application open(String uri) {
-            RedissonClient client = Redisson.create(isCluster(uri) ? clusterConfig(uri) : config(uri));
+        public Application open(String uri) {
+            return isCluster(uri) ? openCluster(uri) : application(config(uri));
+        }
+
+        @Override
+        public Application openCluster(String uri) {
+            return application(clusterConfig(uri));
+        }
+
+        @Override
+        public Application openBehind(RedisServer sentinel) {
+            Config config = SentinelServers.config(List.of(sentinel.uri()));
+            config.useSentinelServers().setCheckSentinelsList(false);
+            return application(config);
+        }
+
+        private Application application(Config config) {
+            RedissonClient client = Redisson.create(config);
             return new Client(timeout -> RedissonTransport.of(client, timeout), () -> end(client));
         }
     },
     JEDIS {
         @Override
-        Application open(String uri) {
+        public Application open(String uri) {
             return new Client(
                     timeout -> new JedisConnector(
                                     ServerUri.parse(uri),
@@ -87,7 +106,17 @@ public enum ClientLibrary {
     }
 
     /** An application with its own client, for a server or for {@linkplain ClusterServers#uri() a cluster}. */
-    abstract Application open(String uri);
+    public abstract Application open(String uri);
+
+    /** An application for a cluster, even if the URI names only one node. */
+    public Application openCluster(String uri) {
+        return open(uri);
+    }
+
+    /** An application for the primary that this Sentinel knows as {@link SentinelServers#NAME}. */
+    public Application openBehind(RedisServer sentinel) {
+        return open(SentinelServers.uriOf(List.of(sentinel.uri())));
+    }
 
     /** An application shared by all tests that do not inspect its connections. It ends with the JVM. */
     public Application shared(String uri) {

@@ -148,7 +148,8 @@ public final class FakeNetwork implements Connector {
 
         /** Delivers a message of the server to this client. */
         public void publish(String channel, String message) {
-            for (Subscriber each : List.copyOf(subscribers)) if (each.channel.equals(channel)) each.listener.accept(message);
+            for (Subscriber each : List.copyOf(subscribers))
+                if (each.channel.equals(channel)) each.listener.accept(message);
         }
     }
 

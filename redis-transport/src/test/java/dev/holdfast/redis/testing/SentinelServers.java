@@ -33,6 +33,12 @@ public final class SentinelServers extends Sentinels<RedisServer> {
         return all;
     }
 
+    /** Starts a single Sentinel for this primary. It fails over only when it is told to. */
+    public static RedisServer watch(RedisServer primary) {
+        return RedisServer.startSentinel(
+                "sentinel monitor " + NAME + " " + primary.host() + " " + primary.port() + " 2");
+    }
+
     /** The URI with these Sentinels, given as {@code redis://host:port}. */
     public static String uriOf(List<String> sentinels) {
         return "redis-sentinel://"
