@@ -1,5 +1,6 @@
 package dev.holdfast.lock;
 
+import dev.holdfast.lock.engine.LockClient;
 import java.util.function.LongSupplier;
 
 /** Gives tests access to package-private members of the engine. */
@@ -15,5 +16,10 @@ public final class EngineAccess {
     /** The number of names that this client holds or waits for. */
     public static int names(Locks locks) {
         return locks.client.size();
+    }
+
+    /** The engine behind this client. */
+    public static LockClient client(Locks locks) {
+        return locks.client;
     }
 }

@@ -6,6 +6,7 @@ import dev.holdfast.lock.contract.ConversionContract;
 import dev.holdfast.lock.contract.DeadWaiterContract;
 import dev.holdfast.lock.contract.FencingContract;
 import dev.holdfast.lock.contract.ForceReleaseContract;
+import dev.holdfast.lock.contract.FullLeaseContract;
 import dev.holdfast.lock.contract.JavaLockContract;
 import dev.holdfast.lock.contract.LeaseContract;
 import dev.holdfast.lock.contract.LeaseStoreContract;
@@ -31,6 +32,8 @@ class TestServerLockContracts {
     static class Lock extends LockContract implements OnTestServer {}
 
     static class LockFairness extends LockFairnessContract implements OnTestServer {}
+
+    static class FullLease extends FullLeaseContract implements OnTestServer {}
 
     static class Lease extends LeaseContract implements OnTestServer {}
 

@@ -21,41 +21,37 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt of a {@link LocalResource} to become the holder in the store, under one owner id: what was asked, what was
- * answered, and what that proves.
+ * One attempt of a {@link LocalResource} to become the holder in the store: what was asked, what was answered, and what that
+ * proves.
  *
  * <p>Its {@link State} is one of these:
  *
  * <ul>
- *   <li>{@link Seeking}: the attempt wants a grant. After "busy" the owner is queued in the store, and a message reports the
+ *   <li><b>Seeking</b>: the attempt wants a grant. After "busy" the owner is queued in the store, and a message reports the
  *     grant; the attempt also asks again, at least every second, so that a lost message costs no more than that. After a
  *     failure the attempt retries with a growing pause, until the client's patience is over.
  *   <li>{@link Securing}: the store has granted the name, and the replicas that the options require have to confirm the
  *     grant first. If they do not, the attempt seeks again.
- *   <li>{@link Granted}: the end; the attempt has become a {@link StoreLease}.
- *   <li>{@link Abandoned}: the end without a hold; the owner is being removed from the store.
+ *   <li><b>Ended</b>: the attempt has become a {@link StoreLease}, or was abandoned and its owner is being released.
  * </ul>
  *
  * <p>In each state a {@link Question} may be in flight, and never more than one.
  *
- * <p>Invariant: a grant is accepted only with a deadline that is certain. Two rules ensure that for grant messages:
+ * <p>Invariant: a lease begins only with the reply to a request for its full length. A grant notification proves nothing: it
+ * makes the attempt send that request, which confirms the grant.
  *
- * <ul>
- *   <li>A busy answer proves that any grant to this owner is made later than the question was <em>sent</em>, and the
- *     grant's number says how much later: see {@link StoreAnswers#grantedAfter}. So a grant message is good until that
- *     time plus the claim.
- *   <li>A busy answer names the last grant made before it. So a message whose number is not above that one is about a
- *     grant that has lapsed.
- * </ul>
+ * <p>The attempt changes its owner id after a reconnect, since a copy of this process may have the same one, and when it needs a
+ * longer claim, which is part of the id. It keeps its place in the queue. The old id is released <em>before</em> the new one is
+ * sent, so that the attempt never finds the name taken by itself.
  *
- * <p>Failure cases: an answer may arrive after the attempt has ended. If it shows that the owner still holds or waits in
- * the store, a release is sent; see {@link #answeredLate}. An unanswered question may still reach the store after the
- * release, which {@link RetryingRelease} covers. A process that stands still while it is granted the name reads the
- * message when the claim has lapsed, and somebody else has the name by then. It asks again, and gets its place back by
- * the time it has waited.
+ * <p>Failure cases: an answer may arrive after the attempt was abandoned. If it shows that the owner still holds or waits in
+ * the store, a release is sent. An unanswered question may still reach the store after the release, which {@link
+ * RetryingRelease} covers. A process that is paused when it is granted the name confirms after its claim has expired. It gets
+ * its place back by the time it has waited.
  *
  * <p>Used under the resource's mutex only.
  */
@@ -73,24 +69,19 @@ final class AcquireAttempt {
      * Time until the first poll. A store tells the next in its queue when a grant may lapse unconfirmed, but only if it has
      * waited for as long: most have left the queue by then, and cost no message.
      */
-    private static final long FIRST_PAUSE = Duration.ofMillis(200).toNanos();
+    private static final long FIRST_PAUSE = Duration.ofMillis(50).toNanos();
 
     private static final Backoff RETRIES = new Backoff(Duration.ofMillis(20), Duration.ofMillis(250));
 
     private sealed interface State {}
 
-    private enum Seeking implements State {
-        SEEKING
+    private enum Phase implements State {
+        SEEKING,
+        ENDED
     }
 
     /** One for each wait for replicas: their answer may arrive when that wait is over. */
     private static final class Securing implements State {}
-
-    private record Granted(StoreLease lease) implements State {}
-
-    private enum Abandoned implements State {
-        ABANDONED
-    }
 
     /** What has happened since the question in flight was sent. */
     private static final class Question {
@@ -100,9 +91,12 @@ final class AcquireAttempt {
 
         /** Whether the answer may report a grant that has been revoked since. */
         private boolean grantMayBeRevoked;
+
+        /** The claim of the owner ahead, if the store has reported it; the reply may be older than that grant. */
+        private Duration claimAhead = Duration.ZERO;
     }
 
-    final OwnerId owner;
+    OwnerId owner;
 
     /**
      * Completes with the outcome of releasing the lease that was exchanged for this attempt. Never completes if there was
@@ -128,16 +122,25 @@ final class AcquireAttempt {
     /** The lease that the store is to release in favour of this attempt. Null once the store has answered. */
     private @Nullable StoreLease yieldingLease;
 
-    /** Whether this attempt takes the place in the queue that another one had. */
-    private boolean hasPlace;
+    /** The id that the next request is to use; null to keep the present one. */
+    private @Nullable OwnerId nextOwner;
 
-    /** Whether a message has reported the grant that the store is being asked to confirm. */
-    private boolean confirms;
+    /** Ids of this client that may still hold the name or wait for it. Each request releases them first. */
+    private List<OwnerId> staleOwners = List.of();
 
-    /** Whether the listener knows that somebody waits here. */
-    private boolean toldWaiting;
+    /** The number of the grant that a notification has reported and that is not confirmed yet; 0 if there is none. */
+    private long offered;
 
-    private State state = Seeking.SEEKING;
+    /** The largest number that a notification has reported, by which duplicates are recognised. */
+    private long lastOffered;
+
+    /** How many grants expired before they were confirmed. */
+    private int misses;
+
+    /** Whether a grant has arrived with less than half of its lease. Only the first is requested again: the link may be that slow. */
+    private boolean hadSlowGrant;
+
+    private State state = Phase.SEEKING;
 
     /** Whether the store has said "granted" or "busy" before. */
     private boolean hasAnswered;
@@ -161,21 +164,16 @@ final class AcquireAttempt {
         this.yieldingLease = yields ? previousLease : null;
     }
 
-    /**
-     * Whether another attempt can take the place of this one: nothing is known to be granted, and no lease is being exchanged
-     * for it.
-     */
-    boolean mayStartAnew() {
-        return state == Seeking.SEEKING && yieldingLease == null;
+    /** Releases a lease that nobody holds before the name is requested. Only before the first request. */
+    void releaseFirst(StoreLease idle) {
+        staleOwners = idle.ownerIds();
+        longestLease = StoreLease.longest(idle.options);
     }
 
-    /** An attempt for the same callers under another owner id, which gets the same place in the store's queue. */
-    AcquireAttempt successor(OwnerId next) {
-        AcquireAttempt successor = new AcquireAttempt(resource, next, previousLease, false);
-        successor.hasPlace = mayBeInStore;
-        successor.queuedSince = queuedSince;
-        successor.toldWaiting = toldWaiting;
-        return successor;
+    /** The connections are new. No grant is used under the present id any more, since a copy of this process may have it too. */
+    void resumed(List<Runnable> actions) {
+        if (client.store.replacesOwners()) nextOwner = client.successorOf(owner);
+        askNow(actions);
     }
 
     /** Whether the store's last answer was that somebody else comes first. */
@@ -190,7 +188,7 @@ final class AcquireAttempt {
     }
 
     private boolean hasEnded() {
-        return state instanceof Granted || state instanceof Abandoned;
+        return state == Phase.ENDED;
     }
 
     /** Asks now, or after the answer in flight. */
@@ -209,18 +207,46 @@ final class AcquireAttempt {
         boolean queue = resource.waiting().anyWaits();
         StoreLease from = yieldingLease;
         if (!mayBeInStore) queuedSince = arrival(sent);
-        Duration waited = Duration.ofNanos(Math.max(0, sent.nanos() - queuedSince));
+        // A yield is repeated with the same ids until its outcome is known.
+        if (from == null) changeOwner(actions);
         mayBeInStore |= queue || from != null;
-        actions.add(() -> Futures.ask(() -> send(from, lease, queue, waited))
-                .whenComplete((reply, failure) -> resource.runUnderMutex(
-                        after -> answered(question, sent, sent.plus(lease), reply, failure, after))));
+        OwnerId id = owner;
+        List<OwnerId> stale = staleOwners;
+        long since = queuedSince;
+        actions.add(() -> Futures.ask(() -> stale.isEmpty()
+                        ? send(from, id, lease, queue, sent.nanos() - since)
+                        : leaveAll(stale)
+                                .thenCompose(left -> send(from, id, lease, queue, client.time.nanos() - since)))
+                .whenComplete((reply, failure) ->
+                        resource.runUnderMutex(after -> answered(question, sent, lease, reply, failure, after))));
     }
 
-    private CompletionStage<Reply> send(@Nullable StoreLease from, Duration lease, boolean queue, Duration waited) {
-        if (from != null) return client.store.yield(resource.name(), from.owner, owner, lease, waited);
+    private void changeOwner(List<Runnable> actions) {
+        OwnerId next = nextOwner;
+        if (next == null) return;
+        OwnerId old = owner;
+        if (mayBeInStore)
+            staleOwners = Stream.concat(staleOwners.stream(), Stream.of(old)).toList();
+        if (answers.failures() > 0) actions.add(() -> leave(old, true));
+        owner = next;
+        nextOwner = null;
+        offered = 0;
+    }
+
+    /** One after the other: see {@link OwnerIds}. */
+    private CompletionStage<Boolean> leaveAll(List<OwnerId> stale) {
+        CompletionStage<Boolean> left = CompletableFuture.completedFuture(false);
+        for (OwnerId id : stale) left = left.thenCompose(held -> client.store.leave(resource.name(), id));
+        return left;
+    }
+
+    private CompletionStage<Reply> send(
+            @Nullable StoreLease from, OwnerId id, Duration lease, boolean queue, long waitedNanos) {
+        Duration waited = Duration.ofNanos(Math.max(0, waitedNanos));
+        if (from != null) return client.store.yield(resource.name(), from.owner, id, lease, waited);
         return queue && !waited.isZero()
-                ? client.store.acquire(resource.name(), owner, lease, waited)
-                : client.store.acquire(resource.name(), owner, lease, queue);
+                ? client.store.acquire(resource.name(), id, lease, waited)
+                : client.store.acquire(resource.name(), id, lease, queue);
     }
 
     /**
@@ -238,7 +264,6 @@ final class AcquireAttempt {
      */
     private long arrival(Sent sent) {
         long last = resource.waiting().assignAttempt(this);
-        if (hasPlace) return queuedSince;
         if (previousLease == null || resource.subject().kind() == Kind.SEMAPHORE) return sent.nanos();
         long first = resource.waiting().first().startedAt;
         return resource.subject().kind() == Kind.READ ? last : previousLease.waitingSince(first);
@@ -247,40 +272,46 @@ final class AcquireAttempt {
     private void answered(
             Question question,
             Sent sent,
-            Deadline deadline,
+            Duration lease,
             @Nullable Reply reply,
             @Nullable Throwable failure,
             List<Runnable> actions) {
         inFlight = null;
-        if (reply != null) client.claims.answered(client.time.nanos() - sent.nanos());
-        if (reply != null) settleYield(reply instanceof Reply.NotHolder, actions);
-        if (hasEnded()) answeredLate(deadline, reply, actions);
-        else if (state instanceof Securing) return;
-        else if (failure != null) failed(sent, Futures.cause(failure), actions);
+        if (reply != null) {
+            if (staleOwners.isEmpty()) client.claims.replied(sent.nanos(), client.time.nanos());
+            staleOwners = List.of();
+            mayBeInStore |= reply instanceof Reply.Granted;
+            settleYield(reply instanceof Reply.NotHolder, actions);
+        }
+        if (hasEnded()) {
+            if (reply != null && mayBeInStore) actions.add(() -> leave(owner, false));
+        } else if (failure != null) failed(sent, Futures.cause(failure), actions);
         else if (reply instanceof Reply.Granted granted && !question.grantMayBeRevoked)
-            answeredGranted(sent, granted, deadline, actions);
-        else if (reply instanceof Reply.Busy busy) answeredBusy(question, sent, busy, actions);
+            answeredGranted(sent, granted, lease, actions);
+        else if (reply instanceof Reply.Busy busy) answeredBusy(question, busy, actions);
         else ask(actions);
     }
 
-    private void answeredGranted(Sent sent, Reply.Granted granted, Deadline deadline, List<Runnable> actions) {
-        if (deadline.remaining(client.time) == 0) {
+    private void answeredGranted(Sent sent, Reply.Granted granted, Duration lease, List<Runnable> actions) {
+        long remaining = sent.plus(lease).remaining(client.time);
+        if (remaining == 0) {
             failed(sent, new OutcomeUnknownException(TOO_LATE, null), actions);
+        } else if (remaining < lease.toNanos() / 2 && !hadSlowGrant) {
+            hadSlowGrant = true;
+            ask(actions);
         } else {
-            Arrival arrival = confirms ? Arrival.MESSAGE : hasAnswered ? Arrival.POLL : Arrival.FRESH;
+            Arrival arrival = offered != 0 ? Arrival.MESSAGE : answers.wasBusy() ? Arrival.POLL : Arrival.FRESH;
             hasAnswered = true;
-            acceptGrant(granted.grant(), deadline, arrival, null, actions);
+            acceptGrant(granted.grant(), sent, lease, arrival, null, actions);
         }
     }
 
-    private void answeredBusy(Question question, Sent sent, Reply.Busy busy, List<Runnable> actions) {
-        boolean isFirst = !hasAnswered;
+    private void answeredBusy(Question question, Reply.Busy busy, List<Runnable> actions) {
+        boolean isFirst = !answers.wasBusy();
         hasAnswered = true;
-        answers = answers.withBusy(sent, busy);
-        if (confirms && !question.askAgain) {
-            confirms = false;
-            cameTooLate(actions);
-        }
+        answers = StoreAnswers.BUSY;
+        // A smaller number shows that the reply is older than the grant.
+        if (offered != 0 && busy.lastGrant() >= offered) missedClaim(actions);
         mayBeInStore |= busy.maybeIdle();
         long now = client.time.nanos();
         for (AcquireRequest request : resource.waiting().answered(owner.mode(), now))
@@ -289,9 +320,9 @@ final class AcquireAttempt {
         if (hasEnded()) return;
         if (isFirst) beginWaiting(actions);
         // A caller that does not wait was not queued in the store. The waiting callers behind it have to be.
-        if (question.askAgain || !mayBeInStore) ask(actions);
+        if (question.askAgain || !mayBeInStore || nextOwner != null) ask(actions);
         else {
-            long pause = pause(busy.remaining());
+            long pause = Math.min(pause(busy.remaining()), pause(question.claimAhead));
             timer = client.timers.at(
                     client.time.nanos() + (isFirst ? Math.min(pause, FIRST_PAUSE) : pause), resource::poll);
         }
@@ -299,8 +330,7 @@ final class AcquireAttempt {
 
     private void beginWaiting(List<Runnable> actions) {
         resource.waiting().setTimeouts();
-        if (!toldWaiting) actions.add(() -> client.tellLater(listener -> listener.waiting(resource.subject())));
-        toldWaiting = true;
+        actions.add(() -> client.tellLater(listener -> listener.waiting(resource.subject())));
     }
 
     private void failed(Sent sent, Throwable why, List<Runnable> actions) {
@@ -345,31 +375,19 @@ final class AcquireAttempt {
             resource.waiting().dismiss(request, actions, () -> request.result.completeExceptionally(why));
     }
 
-    /**
-     * Handles a grant that was reported by a message. Unless it reserves the name for long enough, and half of that time
-     * remains, the store is asked first: its answer is a full lease, and a caller that is woken late on a busy machine still
-     * has it.
-     */
-    void grantMessage(long grant, Duration reserved, List<Runnable> actions) {
-        Sent busySince = answers.grantedAfter(grant, client.time, pause(Duration.ZERO) / 4 * 5);
-        Sent base = busySince != null ? busySince : firstSent;
-        if (base == null || grant <= answers.lastGrant() || state instanceof Securing) return;
-        // A lease that is shorter than that does not become longer by it.
-        Duration lease = reserved.compareTo(longestLease) < 0 ? reserved : longestLease;
-        Deadline deadline = base.plus(lease);
-        if (!client.claims.isEnough(lease, longestLease)) {
-            confirms = true;
-            askNow(actions);
-        } else if (deadline.remaining(client.time) >= lease.toNanos() / 2) {
-            acceptGrant(grant, deadline, Arrival.MESSAGE, null, actions);
-        } else {
-            cameTooLate(actions);
-            askNow(actions);
-        }
+    /** Confirms a grant that a notification has reported. */
+    void grantMessage(long grant, List<Runnable> actions) {
+        if (grant <= lastOffered) return;
+        offered = lastOffered = grant;
+        askNow(actions);
     }
 
-    private void cameTooLate(List<Runnable> actions) {
-        client.claims.cameTooLate();
+    /** The reported grant has expired unconfirmed. Without a longer claim a slow client would never be served. */
+    private void missedClaim(List<Runnable> actions) {
+        offered = 0;
+        Duration claim = client.claims.afterMiss(owner.claim(), ++misses, longestLease);
+        OwnerId longer = client.successorOf(owner, claim);
+        if (longer.claim().compareTo(owner.claim()) > 0) nextOwner = longer;
         actions.add(() -> client.tellLater(listener -> listener.messageTooLate(resource.subject())));
     }
 
@@ -378,7 +396,8 @@ final class AcquireAttempt {
      * was granted the name does not release it, and nobody reports that the claim has lapsed.
      */
     void isNext(Duration claim) {
-        if (inFlight != null || state != Seeking.SEEKING || timer == null) return;
+        if (inFlight != null) inFlight.claimAhead = claim;
+        if (inFlight != null || state != Phase.SEEKING || timer == null) return;
         long due = client.time.nanos() + pause(claim);
         if (due - timer.due() >= 0) return;
         client.timers.set(timer, due, 0);
@@ -393,7 +412,7 @@ final class AcquireAttempt {
     /** Handles the revocation of a grant that has not been reported here yet. */
     void revoked(List<Runnable> actions) {
         if (inFlight != null) inFlight.grantMayBeRevoked = true;
-        state = Seeking.SEEKING;
+        state = Phase.SEEKING;
         askNow(actions);
     }
 
@@ -403,35 +422,36 @@ final class AcquireAttempt {
      */
     private void acceptGrant(
             long grant,
-            Deadline deadline,
+            Sent sent,
+            Duration lease,
             Arrival arrival,
             @Nullable Durability confirmedDurability,
             List<Runnable> actions) {
-        client.timers.cancel(timer);
-        settleYield(false, actions);
         LeaseOptions options = resource.waiting().first().options;
         Durability wanted = options.durability().orElse(null);
-        if (wanted == null || wanted.equals(confirmedDurability))
-            state = new Granted(resource.beginLease(owner, grant, deadline, arrival, actions));
-        else secure(grant, arrival, StoreLease.longest(options), wanted, actions);
+        Duration needed = StoreLease.longest(options);
+        // The request may have been sent for a caller with a shorter lease, who has given up since.
+        if (nextOwner != null || lease.compareTo(needed) < 0) {
+            ask(actions);
+        } else if (wanted == null || wanted.equals(confirmedDurability)) {
+            resource.beginLease(owner, grant, sent.plus(lease), arrival, actions);
+            state = Phase.ENDED;
+        } else {
+            secure(grant, arrival, needed, wanted, actions);
+        }
     }
 
     private void secure(long grant, Arrival arrival, Duration lease, Durability wanted, List<Runnable> actions) {
         Securing securing = new Securing();
         state = securing;
-        mayBeInStore = true;
-        if (lease.compareTo(longestLease) > 0) longestLease = lease;
-        // The wait may have to stand behind that of others, and a claim would be over by then.
-        if (arrival == Arrival.MESSAGE)
-            actions.add(() -> Futures.ask(() -> client.store.renew(resource.name(), owner, lease)));
         Sent sent = Sent.now(client.time);
         actions.add(() -> client.awaitCopies(resource.name(), owner, lease, wanted)
                 .whenComplete((done, failure) -> resource.runUnderMutex(after -> {
                     if (state != securing) return;
-                    state = Seeking.SEEKING;
+                    state = Phase.SEEKING;
                     if (failure != null) notSecured(sent, wanted, Futures.cause(failure), after);
                     else if (sent.plus(lease).remaining(client.time) > 0)
-                        acceptGrant(grant, sent.plus(lease), arrival, wanted, after);
+                        acceptGrant(grant, sent, lease, arrival, wanted, after);
                     else failed(sent, new OutcomeUnknownException(TOO_LATE, null), after);
                 })));
     }
@@ -449,46 +469,6 @@ final class AcquireAttempt {
         if (!hasEnded()) askNow(actions);
     }
 
-    /**
-     * Handles an answer that arrives after the attempt has ended.
-     *
-     * <ul>
-     *   <li>If the attempt became the current lease, a grant confirms that lease.
-     *   <li>If that lease has ended, an older answer proves nothing: its release is on the way, and a second one must not
-     *     cross it.
-     *   <li>Any other grant or place in the queue belongs to nobody, and is released.
-     * </ul>
-     */
-    private void answeredLate(Deadline deadline, @Nullable Reply reply, List<Runnable> actions) {
-        resource.loseExpired(actions);
-        StoreLease storeLease = resource.storeLeaseOf(owner);
-        if (storeLease != null) {
-            if (reply instanceof Reply.Granted) storeLease.extend(deadline);
-        } else if (reply != null && isNewerThanGrant(reply)) {
-            actions.add(() -> leaveLate(reply));
-        }
-    }
-
-    /**
-     * Whether an answer reports a state after the grant that ended the attempt, if there was one. For permits and readers
-     * this may be a false positive: a holder that asks again gets a newer number each time.
-     */
-    private boolean isNewerThanGrant(Reply reply) {
-        long entered = state instanceof Granted end ? end.lease().grant() : 0;
-        if (reply instanceof Reply.Granted granted) return granted.grant() != entered;
-        return mayBeInStore && reply instanceof Reply.Busy busy && busy.lastGrant() >= entered;
-    }
-
-    /**
-     * Releases what a late answer reported. If that is the lease released before, the name must stay taken for the rest
-     * of its minimum hold.
-     */
-    private void leaveLate(Reply reply) {
-        if (state instanceof Granted end && reply instanceof Reply.Granted)
-            RetryingRelease.leave(client, resource.name(), end.lease());
-        else RetryingRelease.leave(client, resource.name(), owner, longestLease);
-    }
-
     /** Settles the release of the lease that was exchanged for this attempt, if it is still open. */
     private void settleYield(boolean lost, List<Runnable> actions) {
         StoreLease from = yieldingLease;
@@ -500,15 +480,16 @@ final class AcquireAttempt {
 
     /** Ends the attempt without a hold, and makes sure that the store removes its owner. */
     void abandon(List<Runnable> actions) {
-        state = Abandoned.ABANDONED;
+        state = Phase.ENDED;
         client.timers.cancel(timer);
         StoreLease from = yieldingLease;
         if (from != null)
             actions.add(() -> RetryingRelease.releaseAgain(client, resource.name(), from, longestLease, startedAt())
                     .thenAccept(yielded::complete));
         boolean mayArriveLate = inFlight != null || answers.failures() > 0;
+        for (OwnerId stale : staleOwners) actions.add(() -> leave(stale, true));
         if (mayBeInStore || mayArriveLate)
-            actions.add(() -> leave(mayArriveLate).thenRun(() -> removed.complete(null)));
+            actions.add(() -> leave(owner, mayArriveLate).thenRun(() -> removed.complete(null)));
         else removed.complete(null);
     }
 
@@ -516,10 +497,10 @@ final class AcquireAttempt {
         return firstSent == null ? client.time.nanos() : firstSent.nanos();
     }
 
-    private CompletableFuture<?> leave(boolean mayArriveLate) {
+    private CompletableFuture<?> leave(OwnerId id, boolean mayArriveLate) {
         return mayArriveLate
-                ? RetryingRelease.leaveAgain(client, resource.name(), owner, longestLease)
-                : RetryingRelease.leave(client, resource.name(), owner, longestLease);
+                ? RetryingRelease.leaveAgain(client, resource.name(), id, longestLease)
+                : RetryingRelease.leave(client, resource.name(), id, longestLease);
     }
 
     /**

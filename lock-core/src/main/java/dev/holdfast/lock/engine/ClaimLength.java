@@ -3,80 +3,65 @@ package dev.holdfast.lock.engine;
 import java.time.Duration;
 
 /**
- * For how long a grant that another client's release makes reserves a name, until its new holder confirms it.
+ * Chooses the claim: the TTL of a grant that another client's release makes, until the waiter has confirmed it.
  *
- * <p>If that process stands still at this moment, everybody else waits for the end of the claim. So the claim is short: it
- * has to last for the message of the grant and for a question to the store. A holder that comes too late loses its place and
- * nothing else, since it uses the name only after the answer. The claim grows with the delays that this client sees: a store
- * that is far away or slow, an overloaded machine, short pauses that come again and again.
+ * <p>If that waiter is paused, everybody else waits for the claim to expire. So a claim is short. It has to cover one round
+ * trip: the pub/sub notification, and the request that confirms the grant. A waiter that confirms too late loses its turn
+ * and nothing else, since it never uses an unconfirmed grant.
  *
- * <p>Where a name changes hands quickly, that question would cost more than the hold. So a store reserves the name for longer
- * if the owner came only just now, and says so. Then the holder uses the name at once, and confirms the grant meanwhile: see
- * {@link #isEnough}.
+ * <p>The round trip is the shorter of the last two. One slow reply is a GC pause or a cold JVM rather than a slow network, and
+ * so are slow replies to requests that were in flight together.
  *
- * <p>The delays are those of the store's answers. The estimate doubles with each answer that takes longer, and with each grant
- * that is heard of too late; it shrinks by a 64th with each other answer. So about one answer in fifty takes longer than the
- * estimate, and a single slow one hardly counts. A process that stood still for more than a second is no reason to let the
- * others wait for as long next time. The first estimate is a guess, and shrinks by an 8th with each of the first answers.
- * Otherwise a client that seldom locks would keep it for hours.
- *
- * <p>Thread-safe: of two answers at one moment, one may not be counted.
+ * <p>Thread-safe: of two replies at one moment, one may not be counted.
  */
 final class ClaimLength {
 
-    private static final Duration SHORTEST_CLAIM = Duration.ofMillis(30);
-    private static final long SHORTEST = SHORTEST_CLAIM.toNanos();
     private static final long LONGEST = Duration.ofSeconds(3).toNanos();
 
-    /** A grant that reserves the name for so long can be confirmed while the name is in use. */
-    private static final long ENOUGH = Duration.ofMillis(200).toNanos();
+    private static final int ROUND_TRIPS = 2;
 
-    /** A claim lasts for the grant's message, the question and its answer. */
-    private static final int DELAYS = 3;
+    /** Growth of a claim that expired although it covered the round trip, as when only notifications are slow. */
+    private static final int BACKOFF = 4;
 
-    private static final long LEAST_DELAY = Duration.ofMillis(1).toNanos();
-    private static final long STANDSTILL = Duration.ofSeconds(1).toNanos();
+    /** Only tests change it. */
+    volatile Duration shortest = Duration.ofMillis(50);
+
+    private volatile long lastReply;
+    private volatile long lastRoundTrip;
+    private volatile long roundTrip;
+
+    ClaimLength(long now) {
+        lastReply = now;
+    }
+
+    /** Records a reply; both times are in nanoseconds on the monotonic clock. */
+    void replied(long sent, long now) {
+        long latest = now - sent;
+        boolean overlaps = sent - lastReply < 0;
+        roundTrip = Math.min(latest, overlaps ? roundTrip : lastRoundTrip);
+        lastRoundTrip = latest;
+        lastReply = now;
+    }
+
+    /** The claim of a new waiter, in whole milliseconds and no longer than its lease. */
+    Duration within(Duration lease) {
+        return atLeast(0, lease);
+    }
 
     /**
-     * A new client is slow itself: the JVM still loads classes, perhaps on a share of a processor. Until it has had so many
-     * answers, it confirms each grant first.
+     * The claim of a waiter that has confirmed too late. The first miss may be a pause, which is no reason to delay the others
+     * for longer next time.
+     *
+     * @param misses how many claims have expired during this wait, including the last one
      */
-    private static final int KNOWN_AFTER = 50;
-
-    private volatile long delay = ENOUGH / DELAYS + 1;
-    private volatile int answers;
-
-    /** Notes how long the store took to answer, in nanoseconds. */
-    void answered(long nanos) {
-        int count = answers;
-        if (count < KNOWN_AFTER) answers = count + 1;
-        if (nanos > STANDSTILL) return;
-        long usual = delay;
-        long less = usual - usual / (count < KNOWN_AFTER ? 8 : 64);
-        long next = nanos > usual ? Math.min(nanos, usual * 2) : Math.max(LEAST_DELAY, less);
-        if (next != usual) delay = next;
+    Duration afterMiss(Duration expired, int misses, Duration lease) {
+        return atLeast(misses > 1 ? expired.toNanos() * BACKOFF : 0, lease);
     }
 
-    /** Notes that a grant was over, or nearly, when the client had heard of it. */
-    void cameTooLate() {
-        delay = Math.min(STANDSTILL, delay * 2);
-    }
-
-    /** The claim for a lease of this length, which is never shorter than its claim. In whole milliseconds. */
-    Duration within(Duration lease) {
-        long claim = Math.min(LONGEST, Math.max(SHORTEST, delay * DELAYS));
-        if (lease.toNanos() <= claim) return lease;
-        // A client may hold thousands of locks, each of which has its claim.
-        return claim == SHORTEST ? SHORTEST_CLAIM : Duration.ofMillis(claim / 1_000_000);
-    }
-
-    /** Whether a holder may use a name that is reserved for so long, and confirm the grant meanwhile. */
-    boolean isEnough(Duration reserved, Duration lease) {
-        return answers == KNOWN_AFTER && reserved.toNanos() >= enoughFor(lease);
-    }
-
-    /** The least time, in nanoseconds, for which a name has to be reserved before its holder uses it. */
-    static long enoughFor(Duration lease) {
-        return Math.min(ENOUGH, lease.toNanos());
+    private Duration atLeast(long nanos, Duration lease) {
+        long wanted = Math.min(LONGEST, Math.max(nanos, roundTrip * ROUND_TRIPS));
+        // The usual claim is one shared object: a client may hold thousands of locks.
+        Duration claim = wanted <= shortest.toNanos() ? shortest : Duration.ofMillis(wanted / 1_000_000);
+        return claim.compareTo(lease) < 0 ? claim : lease;
     }
 }

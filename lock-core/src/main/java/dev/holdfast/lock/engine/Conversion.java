@@ -177,7 +177,7 @@ final class Conversion {
                 .whenComplete((reply, failure) -> {
                     if (reply instanceof Reply.Granted granted) secure(granted.grant(), sent.plus(lease), lease);
                     else if (reply instanceof Reply.Busy) keepOldHold(this::busy);
-                    else if (reply != null) lost();
+                    else if (reply != null) notHolder();
                     else failed(Futures.cause(failure));
                 });
     }
@@ -220,9 +220,18 @@ final class Conversion {
         result.complete(Optional.of(new LeaseHandle.OfLock(hold)));
     }
 
-    private void lost() {
-        from.resource.loseRefused(from);
-        fail(from.endedException());
+    /** After a failover the store may have the lease under an earlier owner id. A renewal finds that out. */
+    private void notHolder() {
+        if (from.storeLease.ownerIds().size() > 1) {
+            keepOldHold(() -> from.resource.runUnderMutex(actions -> {
+                if (from.isHeld()) from.storeLease.confirm(actions);
+            }));
+            client.renewals.send();
+            unconfirmed();
+        } else {
+            from.resource.loseRefused(from);
+            fail(from.endedException());
+        }
     }
 
     private void failed(Throwable failure) {

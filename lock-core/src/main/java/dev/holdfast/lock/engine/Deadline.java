@@ -29,11 +29,6 @@ record Deadline(long nanos, long lead, long slack) {
             return new Sent(nanos, leadOf(time, nanos));
         }
 
-        /** The same reading of both clocks, for something that happened {@code after} this. */
-        Sent later(long after) {
-            return new Sent(nanos + after, lead);
-        }
-
         Deadline plus(Duration lease) {
             long length = lease.toNanos();
             long certain = certain(length);

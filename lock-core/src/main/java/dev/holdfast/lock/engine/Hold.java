@@ -216,7 +216,7 @@ final class Hold {
                 return CompletableFuture.failedFuture(new IllegalStateException(
                         "the lease of '" + resource.name() + "' has reached its maximum hold"));
             CompletableFuture<Void> done = new CompletableFuture<>();
-            storeLease.renew(client.time.nanos(), this, done, actions);
+            storeLease.renew(this, done, actions);
             return done;
         });
     }

@@ -11,7 +11,6 @@ import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.EngineLease;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Check;
-import dev.holdfast.lock.spi.OwnerId;
 import java.lang.ref.Reference;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -21,6 +20,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 
 /**
  * The lease object that the application holds. The engine refers to the {@link Hold} behind it, never to this object: so
@@ -167,8 +167,10 @@ public abstract class LeaseHandle implements Lease {
 
         @Override
         public Optional<String> ownerDigest() {
-            OwnerId owner = hold.storeLease.owner;
-            return owner.isRetaining() ? Optional.of(sha1(owner.text())) : Optional.empty();
+            if (!hold.storeLease.owner.isRetaining()) return Optional.empty();
+            return Optional.of(hold.storeLease.ownerIds().stream()
+                    .map(owner -> sha1(owner.text()))
+                    .collect(Collectors.joining(" ")));
         }
 
         private static String sha1(String text) {

@@ -131,7 +131,7 @@ final class LocalResource {
             if (retained != null) lose(retained, LossCause.REFUSED, actions);
             StoreLease storeLease = new StoreLease(this, owner, request.options, grant, deadline);
             handOut(storeLease, request, arrival, client.time.nanos(), actions);
-            begin(storeLease, actions);
+            begin(storeLease);
             return true;
         });
     }
@@ -185,10 +185,10 @@ final class LocalResource {
      * Handles the message that another client's release granted the name to this owner. Returns false if nobody here
      * waits for this grant.
      */
-    boolean grantMessage(OwnerId owner, long grant, Duration reserved) {
+    boolean grantMessage(OwnerId owner, long grant) {
         return callUnderMutex(actions -> {
             AcquireAttempt current = attempt;
-            if (current != null && current.owner.equals(owner)) current.grantMessage(grant, reserved, actions);
+            if (current != null && current.owner.equals(owner)) current.grantMessage(grant, actions);
             else return storeLeaseOf(owner) != null;
             return true;
         });
@@ -247,15 +247,7 @@ final class LocalResource {
         runUnderMutex(actions -> {
             loseExpired(actions);
             for (StoreLease storeLease : storeLeases.all()) storeLease.confirm(actions);
-            AcquireAttempt current = attempt;
-            if (current == null) return;
-            if (client.store.replacesOwners() && current.mayStartAnew()) {
-                attempt = current.successor(client.nextOwner(waiting.first()));
-                current.abandon(actions);
-                attempt.ask(actions);
-            } else {
-                current.askNow(actions);
-            }
+            if (attempt != null) attempt.resumed(actions);
         });
     }
 
@@ -311,7 +303,7 @@ final class LocalResource {
      * The current attempt was granted: its first request becomes the holder, and readers that waited with that request
      * share the lease.
      */
-    StoreLease beginLease(OwnerId owner, long grant, Deadline deadline, Arrival arrival, List<Runnable> actions) {
+    void beginLease(OwnerId owner, long grant, Deadline deadline, Arrival arrival, List<Runnable> actions) {
         long now = client.time.nanos();
         loseExpired(now, actions);
         AcquireRequest first = waiting.first();
@@ -322,7 +314,7 @@ final class LocalResource {
         attempt = null;
         waiting.poll();
         try {
-            begin(storeLease, actions);
+            begin(storeLease);
             while (!waiting.isEmpty()
                     && waiting.first().lastAttempt == granted
                     && storeLease.mayBeSharedWith(waiting.first())) {
@@ -338,7 +330,6 @@ final class LocalResource {
             // released its hold before the remaining actions run.
             actions.add(() -> wakeUps.forEach(client.timers::insistOn));
         }
-        return storeLease;
     }
 
     /** Gives a retained lease to the next caller, or exchanges it in the store for one that fits the caller's options. */
@@ -352,7 +343,9 @@ final class LocalResource {
             storeLeases.remove(idle);
             idle.end();
             waiting.add(request);
-            startAttempt(idle, idle.mayYield(), actions);
+            AcquireAttempt next = attempt = new AcquireAttempt(this, client.nextOwner(request), idle, idle.mayYield());
+            if (!idle.mayYield()) next.releaseFirst(idle);
+            next.ask(actions);
         }
     }
 
@@ -369,9 +362,9 @@ final class LocalResource {
         return released;
     }
 
-    private void begin(StoreLease storeLease, List<Runnable> actions) {
+    private void begin(StoreLease storeLease) {
         storeLeases.add(storeLease);
-        storeLease.begin(actions);
+        storeLease.begin();
     }
 
     private void handOut(

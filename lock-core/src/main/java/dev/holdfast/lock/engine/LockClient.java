@@ -19,6 +19,7 @@ import dev.holdfast.lock.introspect.ClientQueries;
 import dev.holdfast.lock.spi.GrantListener;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.LeaseStore;
+import dev.holdfast.lock.spi.Mode;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
@@ -50,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * idle name. A resource that retires removes itself. A thread that still finds a retired resource looks the name up
  * again.
  *
- * <p>Failure cases: a grant for which nobody waits any more is released after a short pause. After a gap in the store's
+ * <p>Failure cases: a grant for which nobody waits any more expires with its claim. After a gap in the store's
  * messages, all resources ask the store at once. A request that arrives during {@link #close} is failed by whichever of
  * the two threads comes second.
  *
@@ -60,8 +61,8 @@ public final class LockClient implements GrantListener {
 
     private static final System.Logger INSPECTION = AsyncLog.of("dev.holdfast.lock.inspect");
 
-    /** Pause before a grant that nobody waits for is released: the release of that owner may be about to be sent anyway. */
-    private static final long STRAY_GRANT_PAUSE = Duration.ofMillis(20).toNanos();
+    /** The numbers of owner ids have 36 bits: a quorum makes longer ones of them. */
+    private static final int UNUSED_BITS = 28;
 
     final LeaseStore store;
     final TimeSource time;
@@ -74,7 +75,7 @@ public final class LockClient implements GrantListener {
 
     final Duration patience;
     final Duration tokenMemory;
-    final ClaimLength claims = new ClaimLength();
+    final ClaimLength claims;
     final SharedNames sharedNames;
     public final ClientQueries inquiries;
     public final Occupancy occupancy;
@@ -84,7 +85,13 @@ public final class LockClient implements GrantListener {
     private final @Nullable Listeners<LockListener> listeners;
     private final @Nullable LockTracer tracer;
     private final LongSupplier random;
-    private volatile OwnerNumbers numbers = OwnerNumbers.after(0);
+
+    /**
+     * The number of the last owner id. It starts at 0, and at a random number after each reconnect. So processes that were
+     * copied from one, and have the same client id, draw different owner ids as soon as they are connected.
+     */
+    private final AtomicLong lastOwner = new AtomicLong();
+
     private final ConcurrentHashMap<Subject, LocalResource> resources = new ConcurrentHashMap<>();
     private final Subscription subscription;
 
@@ -120,6 +127,7 @@ public final class LockClient implements GrantListener {
         this.time = time;
         this.random = random;
         id = clientId == null ? randomId() : clientId;
+        claims = new ClaimLength(time.nanos());
         sharedNames = new SharedNames(time);
         renewals = new RenewalBatcher(store);
         timers = new TimerQueue(time, () -> {
@@ -211,16 +219,23 @@ public final class LockClient implements GrantListener {
     }
 
     OwnerId nextOwner(AcquireRequest request) {
-        Duration retention = request.options.retention();
-        OwnerId owner = new OwnerId(id, numbers.next(), claims.within(request.options.duration()), request.mode);
-        return request.mode.kind() != Kind.LOCK
-                ? owner.withRecordedRequests()
-                : owner.retaining(!retention.isZero() && !sharedNames.isShared(request.subject.name()));
+        boolean retains = !request.options.retention().isZero() && !sharedNames.isShared(request.subject.name());
+        return newOwner(claims.within(request.options.duration()), request.mode, retains);
     }
 
-    /** Another id for the same hold. */
+    /** Another id for the same hold or attempt. */
     OwnerId successorOf(OwnerId owner) {
-        return new OwnerId(id, numbers.next(), owner.claim(), owner.mode());
+        return successorOf(owner, owner.claim());
+    }
+
+    /** Another id for the same attempt, with about this claim. */
+    OwnerId successorOf(OwnerId owner, Duration claim) {
+        return newOwner(claim, owner.mode(), owner.isRetaining());
+    }
+
+    private OwnerId newOwner(Duration claim, Mode mode, boolean retains) {
+        OwnerId owner = new OwnerId(id, lastOwner.incrementAndGet(), claim, mode);
+        return mode.kind() == Kind.LOCK ? owner.retaining(retains) : owner.withRecordedRequests();
     }
 
     // ---- tracer, listener and callbacks
@@ -264,19 +279,10 @@ public final class LockClient implements GrantListener {
 
     @Override
     public void granted(String name, OwnerId owner, long grant) {
-        granted(name, owner, grant, owner.claim());
-    }
-
-    @Override
-    public void granted(String name, OwnerId owner, long grant, Duration reserved) {
         Subject subject = new Subject(owner.mode().kind(), name);
         LocalResource resource = resources.get(subject);
-        if (resource != null && resource.grantMessage(owner, grant, reserved)) return;
-        // It may be for another process, which was copied from this one before the last gap.
-        if (!numbers.contains(owner.number())) return;
-        // Nobody here waits for this grant any more: it is the late result of a request that was given up.
-        timers.at(time.nanos() + STRAY_GRANT_PAUSE, () -> RetryingRelease.leave(this, name, owner, reserved));
-        tellLater(listener -> listener.messageTooLate(subject));
+        if (resource == null || !resource.grantMessage(owner, grant))
+            tellLater(listener -> listener.messageTooLate(subject));
     }
 
     @Override
@@ -326,7 +332,7 @@ public final class LockClient implements GrantListener {
     public void resumed() {
         releases.resumed();
         // Another process may have been copied from this one, with all ids. From now on it draws others.
-        numbers = OwnerNumbers.after(random.getAsLong() >>> OwnerNumbers.UNUSED_BITS);
+        lastOwner.set(random.getAsLong() >>> UNUSED_BITS);
         resources.values().forEach(LocalResource::resumed);
         renewals.send();
     }
@@ -416,29 +422,5 @@ public final class LockClient implements GrantListener {
     private CompletableFuture<Void> closeResources() {
         return CompletableFuture.allOf(
                 resources.values().stream().map(LocalResource::close).toArray(CompletableFuture<?>[]::new));
-    }
-
-    /**
-     * The numbers of this client's owner ids, each used once: from 1, and after each gap in the store's messages from a
-     * random number. So processes that were copied from one, and go on with the same client id, have no owner id in common
-     * as soon as they are connected.
-     */
-    private record OwnerNumbers(long start, AtomicLong last) {
-
-        /** The numbers have 36 bits: a quorum makes longer ones of them. */
-        static final int UNUSED_BITS = 28;
-
-        static OwnerNumbers after(long start) {
-            return new OwnerNumbers(start, new AtomicLong(start));
-        }
-
-        long next() {
-            return last.incrementAndGet();
-        }
-
-        /** Whether the number was drawn here since the last gap. */
-        boolean contains(long number) {
-            return number > start && number <= last.get();
-        }
     }
 }

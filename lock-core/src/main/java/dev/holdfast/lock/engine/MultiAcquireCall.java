@@ -6,6 +6,7 @@ import dev.holdfast.lock.LockListener.Arrival;
 import dev.holdfast.lock.LockListener.Refusal;
 import dev.holdfast.lock.LockTracer;
 import dev.holdfast.lock.MultiLock;
+import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.engine.Deadline.Sent;
 import dev.holdfast.lock.internal.Blocking;
@@ -248,27 +249,33 @@ public final class MultiAcquireCall {
 
     // ---- completion
 
-    /**
-     * Completes the call if all leases are still held. Leases with manual renewal are renewed first, because they have
-     * aged while the others were waited for.
-     */
+    /** Completes the call. Leases that have aged while the others were waited for are renewed first. */
     private void finish() {
-        if (options.renewal() == LeaseOptions.Renewal.MANUAL && held.size() > 1) {
-            CompletableFuture.allOf(held.stream().map(Hold::renew).toArray(CompletableFuture<?>[]::new))
-                    .whenComplete((done, failure) -> deliver());
-        } else {
-            deliver();
-        }
+        boolean manual = options.renewal() == LeaseOptions.Renewal.MANUAL && held.size() > 1;
+        CompletableFuture<?>[] renewals = held.stream()
+                .filter(hold -> manual || !hasHalfLeft(hold))
+                .map(Hold::renew)
+                .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture.allOf(renewals).whenComplete((done, failure) -> deliver(failure));
     }
 
-    private void deliver() {
-        if (held.stream().allMatch(hold -> hold.remaining(client.time) > 0)) {
+    private boolean hasHalfLeft(Hold hold) {
+        return hold.remaining(client.time) >= options.duration().toNanos() / 2;
+    }
+
+    /** @param notRenewed why a renewal has failed; null if none has */
+    private void deliver(@Nullable Throwable notRenewed) {
+        if (held.stream().allMatch(hold -> notRenewed == null ? hold.remaining(client.time) > 0 : hasHalfLeft(hold))) {
             if (!result.complete(Optional.of(List.copyOf(held)))) cancelled();
-        } else {
-            giveBack();
-            if (Duration.ZERO.equals(left())) giveUp();
-            else next();
+            return;
         }
+        giveBack();
+        Throwable cause = notRenewed == null ? null : Futures.cause(notRenewed);
+        boolean isOver = Duration.ZERO.equals(left());
+        boolean isOutage = cause instanceof BackendUnavailableException || cause instanceof OutcomeUnknownException;
+        if (cause != null && isOutage && (isOver || !Failures.isTransient(cause))) fail(cause);
+        else if (isOver) giveUp();
+        else next();
     }
 
     private void cancelled() {

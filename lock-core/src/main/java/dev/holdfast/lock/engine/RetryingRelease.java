@@ -7,6 +7,9 @@ import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.spi.OwnerId;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +41,11 @@ final class RetryingRelease {
 
     private final LockClient client;
     private final String name;
-    private final OwnerId owner;
+    private volatile OwnerId owner;
+
+    /** The ids to try if the store does not know {@link #owner}: see {@link OwnerIds}. */
+    private Iterator<OwnerId> otherIds = Collections.emptyIterator();
+
     private volatile long startedAt;
 
     /** After this time the owner has expired in the store, whatever became of it. */
@@ -98,17 +105,14 @@ final class RetryingRelease {
     static void leave(LockClient client, String name, StoreLease over) {
         Duration lease = StoreLease.longest(over.options);
         client.releases.add(
-                new RetryingRelease(client, name, over.owner, lease, null, over.keptUntil(), 0, client.time.nanos()));
-        leaveNext(client, name, over);
+                new RetryingRelease(client, name, over.owner, lease, null, over.keptUntil(), 0, client.time.nanos())
+                        .underAnyIdOf(over));
     }
 
-    /** Removes the id that a renewal under way may have given to the lease. It may reach the store after this release. */
-    private static void leaveNext(LockClient client, String name, StoreLease over) {
-        OwnerId next = over.nextOwner;
-        if (next == null) return;
-        Duration lease = StoreLease.longest(over.options);
-        client.releases.add(
-                new RetryingRelease(client, name, next, lease, null, over.keptUntil(), REPEATS, client.time.nanos()));
+    private RetryingRelease underAnyIdOf(StoreLease over) {
+        List<OwnerId> ids = over.ownerIds();
+        if (ids.size() > 1) otherIds = ids.iterator();
+        return this;
     }
 
     /**
@@ -122,9 +126,8 @@ final class RetryingRelease {
 
     /** Releases a lease. Completes when the store has answered, or after the client's patience. */
     static CompletableFuture<ReleaseOutcome> release(LockClient client, String name, StoreLease storeLease) {
-        // A conversion or a renewal in progress may have ended this owner already.
-        boolean repeats = storeLease.isReserved() || storeLease.nextOwner != null;
-        leaveNext(client, name, storeLease);
+        // A conversion in progress may have ended this owner already.
+        boolean repeats = storeLease.isReserved();
         return release(
                 client,
                 name,
@@ -147,6 +150,7 @@ final class RetryingRelease {
             LockClient client, String name, StoreLease storeLease, Duration lease, int repeats, long startedAt) {
         long keptUntil = storeLease.keptUntil();
         return new RetryingRelease(client, name, storeLease.owner, lease, storeLease, keptUntil, repeats, startedAt)
+                .underAnyIdOf(storeLease)
                 .send();
     }
 
@@ -207,6 +211,12 @@ final class RetryingRelease {
             if (isOver()) return;
             awaitPatience();
             client.releases.addFailed(this);
+            return;
+        }
+        if (Boolean.FALSE.equals(wasHolder) && otherIds.hasNext()) {
+            owner = otherIds.next();
+            awaitPatience();
+            client.releases.add(this);
             return;
         }
         client.timers.cancel(patienceTimer);

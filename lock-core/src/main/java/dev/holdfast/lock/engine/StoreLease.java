@@ -1,5 +1,6 @@
 package dev.holdfast.lock.engine;
 
+import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.ReleaseOutcome;
@@ -13,7 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,11 +23,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A store lease goes through these states:
  *
  * <ul>
- *   <li><b>Claimed</b>: another client's release granted the name, which reserves it for the short claim only. The lease
- *     is renewed to its full length when a tenth of the claim is over; most holds have ended by then and cost no renewal.
- *     A lease with manual renewal is made full at once, since nobody else would do it.
- *   <li><b>Confirmed</b>: the store has granted the full lease. It is renewed every third of its length for as long as
- *     one of its holds asks for that.
+ *   <li><b>Held</b>: the store has granted the full lease. It is renewed every third of its length for as long as one of
+ *       its holds asks for that.
  *   <li><b>Retained</b>: nobody here holds it, and the store still does not know. The next caller here gets it as by a
  *     hand-over. It ends when the retention is over, or as soon as another client wants the name.
  *   <li><b>Reserved</b>: a {@link Conversion} is in progress. The lease is neither shared nor handed over, and a refused
@@ -37,9 +35,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: all holds of a lease have the same options and the same grant. Each hand-over increments the hand-over
  * number. Grant and hand-over number together are the fencing token.
  *
- * <p>Failure cases: a renewal without an answer proves nothing. Another renewal follows after a tenth of the lease (a
- * quarter of the claim, before the first confirmation), and so on until the deadline, which decides. A renewal that the store
- * refuses ends the lease at once.
+ * <p>Failure cases: a renewal without an answer proves nothing. Another renewal follows after a tenth of the lease, and
+ * so on until the deadline, which decides. A renewal that the store refuses under all {@link OwnerIds} ends the lease at once.
  *
  * <p>After a gap in the store's messages the connections are new ones. Then the client may have come to a server that does not
  * know the lease, or the process may be one of several that were copied from one, all with the same owner id. So the
@@ -68,9 +65,6 @@ final class StoreLease implements Runnable {
     /** Longest time for which a lease is handed over locally, so that other clients get their turn. */
     private static final long LONGEST_TURN = Duration.ofMillis(12).toNanos();
 
-    /** The time between two full renewals. Those in between are marked as repetitions, for which the store does less. */
-    private static final long RENEWED_IN_FULL = Duration.ofMinutes(5).toNanos();
-
     /** A renewal may be sent early by the lease divided by this, to share a batch with others. */
     private static final int MAX_EARLY_SHARE = 256;
 
@@ -80,11 +74,11 @@ final class StoreLease implements Runnable {
      */
     private static final int NEIGHBOURS = 100;
 
+    /** The id that the store has, unless a replacement is in flight or a failover has undone one. */
     volatile OwnerId owner;
 
-    /** The id that the store may have put in the place of {@link #owner}; null if none is under way. */
-    @Nullable
-    OwnerId nextOwner;
+    /** Null if the store can have the lease under {@link #owner} only, as it nearly always does. */
+    private volatile @Nullable OwnerIds ids;
 
     final LeaseOptions options;
 
@@ -113,17 +107,11 @@ final class StoreLease implements Runnable {
 
     private boolean reservesTokens;
 
-    /** How often the store has renewed the lease since it was asked for it, or asked after a gap in its messages. */
-    private int renewals;
-
     /** Whether another client wants the name, so that the lease is no longer retained. */
     private boolean wanted;
 
     private TimerQueue.@Nullable Timer retentionTimer;
     private boolean ended;
-
-    /** Whether the store has granted the full lease, not just a claim. */
-    private boolean confirmed;
 
     /** Whether no caller ever received it. The minimum hold does not apply then. */
     private boolean unused;
@@ -196,11 +184,26 @@ final class StoreLease implements Runnable {
             holds = holds.size() == 1 ? List.of() : List.of(holds.get(1 - holds.indexOf(hold)));
     }
 
-    void begin(List<Runnable> actions) {
-        confirmed = isNearlyFull(startedAt);
-        if (confirmed) schedule(startedAt);
-        else if (renewsItself(startedAt)) setRenewalTimer(startedAt + (end - startedAt) / 10);
-        else renew(startedAt, null, null, actions);
+    /** Sets the first timer. It counts from the request, whose reply may have been late. */
+    void begin() {
+        long requested = end - Deadline.certain(options.duration().toNanos());
+        schedule(requested - startedAt < 0 ? requested : startedAt);
+    }
+
+    /** All ids under which the store may have this lease, oldest first. */
+    List<OwnerId> ownerIds() {
+        OwnerIds several = ids;
+        return several == null ? List.of(owner) : several.all();
+    }
+
+    /** The id that the lease has when the store has accepted the next renewal. */
+    private OwnerId newestOwner() {
+        OwnerIds several = ids;
+        return several == null ? owner : several.newest();
+    }
+
+    private boolean isChangingOwner() {
+        return !newestOwner().equals(owner);
     }
 
     void end() {
@@ -295,7 +298,7 @@ final class StoreLease implements Runnable {
 
     /** Whether the store can exchange the lease for a place in the queue when it ends. */
     boolean mayYield() {
-        return owner.mode().kind().isExclusive() && !reserved && nextOwner == null && isFreeAfterRelease();
+        return owner.mode().kind().isExclusive() && !reserved && ids == null && isFreeAfterRelease();
     }
 
     /**
@@ -323,17 +326,14 @@ final class StoreLease implements Runnable {
     }
 
     /**
-     * Whether the next caller gets enough of the lease. With automatic renewal, the next renewal is on the way; with
-     * manual renewal, the lease must begin at the length that the options promise.
+     * Whether the next caller gets enough of the lease: half with automatic renewal, which is on the way by then, and nearly all
+     * with manual renewal.
      */
     private boolean hasEnoughLeft(long now) {
+        long left = deadline().remaining(client.time, now);
         return options.renewal() == LeaseOptions.Renewal.AUTOMATIC
-                ? deadline().remaining(client.time, now) >= ClaimLength.enoughFor(options.duration()) / 2
-                : isNearlyFull(now);
-    }
-
-    private boolean isNearlyFull(long now) {
-        return end - now >= Deadline.certain(lease(now).toNanos()) / 10 * 9;
+                ? left >= options.duration().toNanos() / 2
+                : left >= Deadline.certain(lease(now).toNanos()) / 10 * 9;
     }
 
     /** The length to ask for in a renewal: the lease, or the rest of the minimum hold if that is longer. */
@@ -344,7 +344,7 @@ final class StoreLease implements Runnable {
     }
 
     boolean reserve() {
-        if (reserved || nextOwner != null || holds.size() > 1) return false;
+        if (reserved || isChangingOwner() || holds.size() > 1) return false;
         reserved = true;
         return true;
     }
@@ -384,106 +384,108 @@ final class StoreLease implements Runnable {
                 })));
     }
 
-    void extend(Deadline later) {
-        confirmed = true;
-        if (later.isAfter(deadline())) setDeadline(later);
-    }
-
     /**
-     * Sends a renewal that was due at {@code due}, and sets the timer that repeats it if no answer arrives soon.
+     * One renewal, which takes several requests if the lease may have several owner ids.
      *
-     * @param hold the hold whose caller asked for the renewal; null if nobody did
-     * @param done completed with the outcome for that caller
+     * @param due when it was due
+     * @param settle receives the failure, or null, when the renewal is over, for a caller that has asked for it
      */
-    void renew(long due, @Nullable Hold hold, @Nullable CompletableFuture<Void> done, List<Runnable> actions) {
-        Sent sent = Sent.now(client.time);
-        LeaseStore.Renewal renewal = renewal(lease(sent.nanos()));
-        askAgain(sent, renewal.lease());
-        actions.add(() -> Futures.ask(() -> send(renewal))
-                .whenComplete((held, failure) -> resource.runUnderMutex(after -> {
-                    if (!ended) renewed(sent, renewal, due, held, failure, after);
-                    if (hold != null && done != null) settle(hold, failure, done, after);
-                })));
-    }
+    private record Renewing(
+            long due, Duration lease, @Nullable BiConsumer<@Nullable Throwable, List<Runnable>> settle) {}
 
-    private CompletionStage<Boolean> send(LeaseStore.Renewal renewal) {
-        return renewal.replacesOwner()
-                ? client.store.renewAll(List.of(renewal)).get(0)
-                : client.store.renew(renewal.name(), renewal.owner(), renewal.lease());
-    }
-
-    /** As {@link #renew}, in one batch with the other renewals that are due now. */
-    private void renewTogether(long due, Duration lease, List<Runnable> actions) {
-        Sent sent = Sent.now(client.time);
-        LeaseStore.Renewal renewal = renewal(lease);
-        askAgain(sent, lease);
-        actions.add(() -> client.renewals.add(
-                renewal,
-                (held, failure) -> resource.runUnderMutex(after -> {
-                    if (!ended) renewed(sent, renewal, due, held, failure, after);
-                })));
-    }
-
-    private LeaseStore.Renewal renewal(Duration lease) {
-        OwnerId next = nextOwner;
-        return new LeaseStore.Renewal(resource.name(), owner, lease, next == null ? owner : next, repeats());
-    }
-
-    /** Whether the last renewals were the same as the next one, except for one every few minutes. */
-    private boolean repeats() {
-        long each = 3 * RENEWED_IN_FULL / options.duration().toNanos();
-        return each > 1 && renewals % each != 0 && options.minimumHold().isZero();
+    /** Renews the lease for the caller of this hold, and completes {@code done} with the outcome. */
+    void renew(Hold hold, CompletableFuture<Void> done, List<Runnable> actions) {
+        long now = client.time.nanos();
+        send(new Renewing(now, lease(now), (failure, after) -> settle(hold, failure, done, after)), null, actions);
+        actions.add(client.renewals::send);
     }
 
     /**
-     * Asks the store whether it still has the lease, and to give it an id that no copy of this process has. Who renews by hand
-     * gets no longer lease by that.
+     * Asks the store whether it still has the lease, and to give it an id that no copy of this process has. A lease with manual
+     * renewal does not become longer by that.
      */
     void confirm(List<Runnable> actions) {
-        long now = client.time.nanos();
-        long left = deadline().remaining(client.time, now) / 1_000_000;
-        // A conversion asks anyway, and what is over is noticed elsewhere.
-        if (reserved || left == 0) return;
-        if (nextOwner == null && client.store.replacesOwners()) nextOwner = client.successorOf(owner);
-        // The server may be another one, which does not know the last renewal.
-        renewals = 0;
-        renewTogether(now, renewsItself(now) ? lease(now) : Duration.ofMillis(left), actions);
+        // A conversion asks anyway.
+        if (reserved) return;
+        OwnerIds known = ids;
+        if (client.store.replacesOwners())
+            ids = (known == null ? OwnerIds.of(owner) : known).with(client.successorOf(owner));
+        revalidate(client.time.nanos(), actions);
     }
 
-    private void askAgain(Sent sent, Duration lease) {
-        setRenewalTimer(sent.nanos() + (confirmed ? lease.toNanos() / 10 : ClaimLength.enoughFor(lease) / 4));
+    private void revalidate(long due, List<Runnable> actions) {
+        long now = client.time.nanos();
+        Duration lease =
+                renewsItself(now) ? lease(now) : Duration.ofMillis(deadline().remaining(client.time, now) / 1_000_000);
+        if (!lease.isZero()) send(new Renewing(due, lease, null), null, actions);
+        else setTimer(end, 0);
+    }
+
+    /**
+     * Adds a request to the next batch of renewals, and sets the timer that repeats it if no reply arrives soon.
+     *
+     * @param scanned the id that a scan has come to; null for the first request, which tries the usual one
+     */
+    private void send(Renewing renewing, @Nullable OwnerId scanned, List<Runnable> actions) {
+        Sent sent = Sent.now(client.time);
+        LeaseStore.Renewal request = new LeaseStore.Renewal(
+                resource.name(), scanned == null ? owner : scanned, renewing.lease, newestOwner());
+        setRenewalTimer(sent.nanos() + options.duration().toNanos() / 10);
+        actions.add(() -> client.renewals.add(
+                request,
+                (held, failure) -> resource.runUnderMutex(after -> {
+                    resource.loseExpired(after);
+                    if (!ended && Boolean.FALSE.equals(held) && scanOn(renewing, request, scanned != null, after))
+                        return;
+                    if (!ended) renewed(sent, request, renewing.due, held, failure, after);
+                    if (renewing.settle != null)
+                        renewing.settle.accept(Boolean.FALSE.equals(held) ? refusal() : failure, after);
+                })));
+    }
+
+    /** Tries the next id after a refusal. Returns false if there is none. */
+    private boolean scanOn(Renewing renewing, LeaseStore.Renewal refused, boolean scanning, List<Runnable> actions) {
+        if (ids == null && refused.owner().equals(owner)) return false;
+        List<OwnerId> all = ownerIds();
+        // An id that has been dropped since is older than all others.
+        int next = scanning ? all.indexOf(refused.owner()) + 1 : 0;
+        if (next == all.size()) return false;
+        send(renewing, all.get(next), actions);
+        actions.add(client.renewals::send);
+        return true;
+    }
+
+    /** For a hold that outlives a refused renewal, because it is being converted. */
+    private LeaseLostException refusal() {
+        return new LeaseLostException("the store refused to renew the lease of " + resource.subject());
     }
 
     private void renewed(
             Sent sent,
-            LeaseStore.Renewal renewal,
+            LeaseStore.Renewal request,
             long due,
             @Nullable Boolean held,
             @Nullable Throwable failure,
             List<Runnable> actions) {
-        resource.loseExpired(actions);
-        if (ended) return;
         if (failure != null) {
             Throwable cause = Futures.cause(failure);
             actions.add(() -> client.tellLater(listener -> listener.renewalFailed(resource.subject(), cause)));
         } else if (Boolean.TRUE.equals(held)) {
             if (client.isHeard()) tellRenewed(sent.nanos() - due, actions);
-            if (renewal.replacesOwner()) replaceOwner(renewal.next());
-            extend(sent.plus(renewal.lease()));
-            renewals++;
-            schedule(sent.nanos());
-        } else if (!renewal.owner().equals(owner) || !renewal.next().equals(nextOwner == null ? owner : nextOwner)) {
-            // It was sent before another one that gave the lease its new id, and arrived later.
-            renewTogether(due, renewal.lease(), actions);
+            confirmOwner(request.next());
+            Deadline later = sent.plus(request.lease());
+            if (later.isAfter(deadline())) setDeadline(later);
+            if (!isChangingOwner()) schedule(sent.nanos());
         } else if (!reserved) {
             resource.lose(this, LossCause.REFUSED, actions);
         }
     }
 
-    private void replaceOwner(OwnerId next) {
-        if (!next.equals(nextOwner)) return;
-        resource.replaceOwner(this, next);
-        nextOwner = null;
+    private void confirmOwner(OwnerId holder) {
+        OwnerIds several = ids;
+        if (several == null) return;
+        if (holder.equals(several.newest())) resource.replaceOwner(this, holder);
+        ids = several.confirmed(holder, client.time.nanos(), longest(options).toNanos());
     }
 
     /** Reports the renewal before the deadline is extended: the remaining time shows how close it was. */
@@ -529,8 +531,7 @@ final class StoreLease implements Runnable {
             resource.loseExpired(actions);
             if (ended) return;
             for (Hold hold : holds) hold.checkAbandoned(actions);
-            if (!confirmed || renewsItself(client.time.nanos()))
-                renewTogether(timer.due(), lease(client.time.nanos()), actions);
+            if (isChangingOwner() || renewsItself(client.time.nanos())) revalidate(timer.due(), actions);
             else setTimer(end, 0);
         });
     }

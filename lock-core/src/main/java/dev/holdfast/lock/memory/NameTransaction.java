@@ -15,11 +15,8 @@ import org.jspecify.annotations.Nullable;
 /** One operation on one name, under the store's mutex. */
 final class NameTransaction {
 
-    /**
-     * Who came later asks in time for the end of a grant that is not confirmed, without being told. And it has the name for as
-     * long if it is granted to it, whatever its claim: it need not confirm that first.
-     */
-    private static final Duration JUST_NOW = Duration.ofMillis(200);
+    /** A waiter that queued later than this polls in time for the end of an unconfirmed grant, without a notification. */
+    private static final Duration JUST_NOW = Duration.ofMillis(50);
 
     private final InMemoryLeaseStore store;
     private final String name;
@@ -207,18 +204,12 @@ final class NameTransaction {
                 entry.hold(owner, now, lease, store.nextGrant());
             } else {
                 long grant = store.nextGrant();
-                Duration reserved = reserved(owner);
+                Duration reserved = owner.claim();
                 entry.hold(owner, now, reserved, grant);
                 if (claim == null || reserved.compareTo(claim) < 0) claim = reserved;
-                if (listener != null) messages.add(() -> listener.granted(name, owner, grant, reserved));
+                if (listener != null) messages.add(() -> listener.granted(name, owner, grant));
             }
         }
-    }
-
-    private Duration reserved(OwnerId waiter) {
-        return waiter.claim().compareTo(JUST_NOW) >= 0 || entry.hasWaited(waiter, now, JUST_NOW)
-                ? waiter.claim()
-                : JUST_NOW;
     }
 
     /**

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +52,7 @@ final class QuorumLease {
     private final QuorumMembers quorum;
     private final String name;
     private final OwnerId owner;
-    private final Runnable worthAsking;
+    private final LongConsumer onTurn;
     private final ReentrantLock mutex = new ReentrantLock();
     private final List<MemberVote> votes;
 
@@ -76,12 +77,12 @@ final class QuorumLease {
     /** The time after which no member keeps a lease or a place in the queue for this owner. */
     private long expiry;
 
-    /** @param worthAsking runs when another attempt may succeed */
-    QuorumLease(QuorumMembers quorum, String name, OwnerId owner, Runnable worthAsking) {
+    /** @param onTurn receives the number of a member's grant when it is the owner's turn there */
+    QuorumLease(QuorumMembers quorum, String name, OwnerId owner, LongConsumer onTurn) {
         this.quorum = quorum;
         this.name = name;
         this.owner = owner;
-        this.worthAsking = worthAsking;
+        this.onTurn = onTurn;
         this.expiry = quorum.time.nanos();
         this.votes = quorum.members.stream().map(MemberVote::new).toList();
     }
@@ -133,7 +134,7 @@ final class QuorumLease {
             mustWait = true;
         });
         requestVote(vote, lease, true, (voteId, reply, failure) -> {
-            if (reply instanceof Reply.Granted) turnReported(vote.member, voteId);
+            if (reply instanceof Reply.Granted granted) turnReported(vote.member, voteId, granted.grant());
         });
     }
 
@@ -142,7 +143,8 @@ final class QuorumLease {
         VoteCounter counter = new VoteCounter(List.of(coordinator), 1, null);
         CompletableFuture<Reply> busy = new CompletableFuture<>();
         requestVote(vote, lease, true, (voteId, reply, failure) -> {
-            if (reply instanceof Reply.Busy refusal) busy.complete(new Reply.Busy(0, refusal.remaining()));
+            if (reply instanceof Reply.Busy refusal)
+                busy.complete(new Reply.Busy(refusal.lastGrant(), refusal.remaining()));
             count(counter, coordinator, reply instanceof Reply.Granted, failure);
         });
         return counter.within(quorum.timeout(lease), quorum.time, quorum.timers).thenCompose(result -> {
@@ -177,7 +179,7 @@ final class QuorumLease {
         runUnderMutex(() -> {
             if (reply instanceof Reply.Granted granted && vote.is(voteId))
                 round.grants.put(vote, new VoteRound.Grant(voteId, granted.grant()));
-            if (reply instanceof Reply.Busy && vote.member == round.coordinator) round.coordinatorIsBusy = true;
+            if (reply instanceof Reply.Busy busy && vote.member == round.coordinator) round.coordinatorBusy = busy;
         });
         count(round.counter, vote.member, reply instanceof Reply.Granted, failure);
     }
@@ -233,13 +235,13 @@ final class QuorumLease {
         Duration pause = underMutex(releases -> {
             if (!hasMajority) clearQueuePlace();
             releaseAll(releases);
-            mustWait = queuePlace != null && round.coordinatorIsBusy;
+            mustWait = queuePlace != null && round.coordinatorBusy != null;
             return mustWait ? Duration.ZERO : quorum.retryPause(owner, failedRounds++);
         });
         boolean isBusy =
-                hasMajority && underMutex(releases -> round.coordinatorIsBusy) || counter.hasMajorityAnswered();
+                hasMajority && underMutex(releases -> round.coordinatorBusy != null) || counter.hasMajorityAnswered();
         return isBusy
-                ? CompletableFuture.completedFuture(new Reply.Busy(0, pause))
+                ? CompletableFuture.completedFuture(new Reply.Busy(underMutex(releases -> round.lastGrant()), pause))
                 : CompletableFuture.failedFuture(counter.failure());
     }
 
@@ -280,13 +282,13 @@ final class QuorumLease {
      * Handles the message of a member that it granted the name to this owner. Returns false if the vote is not a
      * current one.
      */
-    boolean turnReported(Member member, OwnerId voteId) {
+    boolean turnReported(Member member, OwnerId voteId, long grant) {
         boolean isKnown = underMutex(releases -> {
             MemberVote vote = voteAt(member);
             if (vote == queuePlace) mustWait = false;
             return vote.is(voteId);
         });
-        if (isKnown) worthAsking.run();
+        if (isKnown) onTurn.accept(grant);
         return isKnown;
     }
 

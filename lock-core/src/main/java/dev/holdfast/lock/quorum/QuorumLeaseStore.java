@@ -143,9 +143,9 @@ public final class QuorumLeaseStore implements LeaseStore {
     }
 
     private QuorumLease newLease(String name, OwnerId owner) {
-        return new QuorumLease(quorum, name, owner, () -> {
+        return new QuorumLease(quorum, name, owner, grant -> {
             GrantListener listener = clients.get(owner.client());
-            if (listener != null) listener.worthAsking(name, owner);
+            if (listener != null) listener.granted(name, owner, grant);
         });
     }
 
@@ -267,7 +267,7 @@ public final class QuorumLeaseStore implements LeaseStore {
         @Override
         public void granted(String name, OwnerId voteId, long grant) {
             QuorumLease quorumLease = leases.get(QuorumMembers.ownerOf(voteId));
-            if (quorumLease == null || !quorumLease.turnReported(member, voteId))
+            if (quorumLease == null || !quorumLease.turnReported(member, voteId, grant))
                 VoteRelease.ofUnknown(quorum, member, name, voteId).start();
         }
 

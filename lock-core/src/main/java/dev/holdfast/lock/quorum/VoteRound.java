@@ -1,8 +1,10 @@
 package dev.holdfast.lock.quorum;
 
 import dev.holdfast.lock.spi.OwnerId;
+import dev.holdfast.lock.spi.Reply;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One request for votes to all members. Only answers to these requests count: an answer to an earlier one would stand
@@ -16,8 +18,8 @@ final class VoteRound {
     final Member coordinator;
     final Map<MemberVote, Grant> grants = new LinkedHashMap<>();
 
-    /** Whether the coordinator answered that other owners come first. */
-    boolean coordinatorIsBusy;
+    /** The coordinator's reply, if that was that other owners come first. */
+    Reply.@Nullable Busy coordinatorBusy;
 
     VoteRound(VoteCounter counter, Member coordinator) {
         this.counter = counter;
@@ -27,5 +29,10 @@ final class VoteRound {
     /** The fencing token if a majority confirms it: the largest of the granted numbers. */
     long largest() {
         return grants.values().stream().mapToLong(Grant::number).max().orElse(0);
+    }
+
+    /** The coordinator's last grant if it was busy, else 0. It shows a waiter that its claim there has expired. */
+    long lastGrant() {
+        return coordinatorBusy == null ? 0 : coordinatorBusy.lastGrant();
     }
 }

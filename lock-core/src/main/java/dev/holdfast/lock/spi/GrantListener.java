@@ -10,7 +10,7 @@ public interface GrantListener {
 
     /**
      * Another client's release granted {@code name} to {@code owner}, for the time of the owner's {@linkplain
-     * OwnerId#claim() claim}.
+     * OwnerId#claim() claim}. The owner has to confirm the grant by another request before it uses the name.
      *
      * @param name the name that was granted
      * @param owner an owner of this client
@@ -19,9 +19,8 @@ public interface GrantListener {
     void granted(String name, OwnerId owner, long grant);
 
     /**
-     * As {@link #granted(String, OwnerId, long)}, with the time for which the grant reserves the name. It is longer than the
-     * claim for an owner that came less than 200 ms ago: where a name changes hands quickly, its holder need not confirm the
-     * grant before it uses the name. Calls the other method unless overridden.
+     * As {@link #granted(String, OwnerId, long)}, with the time for which the grant reserves the name. The stores of this library call
+     * the other method, and so does this one unless overridden.
      *
      * @param name the name that was granted
      * @param owner an owner of this client
@@ -44,7 +43,7 @@ public interface GrantListener {
     /**
      * {@code name} was granted to a client that has not confirmed it yet, and {@code owner} is next. If the grant is not
      * confirmed, nobody reports its end: a new request is worthwhile then. Need not be reported to an owner that has
-     * waited for less than 200 ms. Does nothing unless overridden; the next regular request finds out as well.
+     * waited for less than 50 ms. Does nothing unless overridden; the next regular request finds out as well.
      *
      * @param name the name that was granted
      * @param owner an owner of this client that waits

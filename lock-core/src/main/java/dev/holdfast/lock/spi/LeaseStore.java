@@ -83,8 +83,8 @@ public interface LeaseStore extends AutoCloseable {
      * @param lease how long the lease then lasts
      * @param next the holder's new id, for a store that {@linkplain #replacesOwners() replaces} ids; else {@code owner}.
      *     The owner counts as the holder under either id, until the store has replaced the first by the second
-     * @param repeats whether the store has renewed the hold within the last five minutes, and by no shorter lease. Then it
-     *     may leave out what needs to be done only now and then
+     * @param repeats a hint that the store has renewed the hold within the last five minutes, and by no shorter lease. This
+     *     library neither sets nor uses it
      */
     record Renewal(String name, OwnerId owner, Duration lease, OwnerId next, boolean repeats) {
 

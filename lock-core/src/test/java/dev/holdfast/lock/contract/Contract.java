@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
+import dev.holdfast.lock.engine.Claims;
 import dev.holdfast.lock.testing.ClientClock;
 import dev.holdfast.lock.testing.FaultyStore;
 import java.time.Duration;
@@ -31,6 +32,9 @@ public abstract class Contract implements Binding {
     protected final String name = "contract-" + UUID.randomUUID();
 
     protected LockFixture fixture;
+
+    /** The shortest claim of clients in real time: see {@link Claims}. */
+    protected Duration realTimeClaim = Duration.ofMillis(200);
 
     @BeforeEach
     void openFixture() throws Exception {
@@ -70,6 +74,7 @@ public abstract class Contract implements Binding {
         FaultyStore wire = new FaultyStore(fixture.store());
         ClientClock clock = new ClientClock(fixture.time());
         Peer peer = new Peer(settings.apply(fixture.client(wire).time(clock)).build(), wire, clock, subject());
+        if (!isVirtual()) Claims.atLeast(realTimeClaim, peer.locks());
         peers.add(peer);
         return peer;
     }

@@ -214,12 +214,14 @@ public abstract class LeaseContract extends Contract {
     void theDeadlineCountsFromBeforeTheRequest() {
         Peer peer = peer(settings -> settings.patience(leases(5)));
         peer.wire().fault(Verb.ACQUIRE, Fault.HELD_REPLY);
-        CompletionStage<LockLease> stage = peer.lock(name, manual()).acquireAsync();
-        fixture.passes(leases(0.8));
+        CompletionStage<LockLease> stage =
+                peer.lock(name, manual().withDuration(leases(6))).acquireAsync();
+        fixture.passes(leases(0.5));
         peer.wire().fault(Verb.RENEW, Fault.REFUSED);
+        peer.wire().fault(Verb.ACQUIRE, Fault.NONE);
         peer.wire().letGo();
         LockLease lease = await(stage);
-        assertThat(lease.remaining()).isLessThanOrEqualTo(leases(0.2));
+        assertThat(lease.remaining()).isLessThanOrEqualTo(leases(5.5));
         assertThat(lease.isHeld()).isTrue();
     }
 

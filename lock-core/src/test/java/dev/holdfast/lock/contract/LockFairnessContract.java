@@ -22,6 +22,11 @@ public abstract class LockFairnessContract extends Contract {
 
     private final List<String> order = new CopyOnWriteArrayList<>();
 
+    /** No hiccup of a busy machine is to change the order. */
+    protected LockFairnessContract() {
+        realTimeClaim = Duration.ofSeconds(1);
+    }
+
     /** Waits in the background, records its turn, and releases. */
     private CompletionStage<?> queue(Peer peer, String who) {
         int asked = peer.wire().calls().size();
@@ -103,6 +108,7 @@ public abstract class LockFairnessContract extends Contract {
 
     @Test
     void crashedWaitersAreSkipped() {
+        realTimeClaim = Duration.ofMillis(200);
         LockLease lease = peer().take(name, renewed());
         for (int i = 0; i < 4; i++) {
             Peer dying = peer();
@@ -134,15 +140,12 @@ public abstract class LockFairnessContract extends Contract {
 
     /** @param waited for how many ms the others have waited: they ask by themselves at first, and are told later on */
     @ParameterizedTest
-    @ValueSource(ints = {0, 400})
+    @ValueSource(ints = {0, 100, 400})
     @DisplayName(
-            "A process that stands still when its turn comes delays the others by 50 ms, or 250 ms if they have just come, and"
-                    + " is next after that")
+            "A process that is paused when its turn comes delays the others by 100 ms at most, and is next after that")
     void aProcessThatStandsStillIsNextWhenItGoesOn(int waited) {
         LockLease lease = peer().take(name, renewed());
         Peer still = peer();
-        // A new client claims names for longer.
-        for (int i = 0; i < 250; i++) still.take(name + "-other", renewed()).close();
         CompletionStage<?> late = queue(still, "still");
         CompletionStage<LockLease> next = peer().lock(name, renewed()).acquireAsync();
         fixture.passes(leases(0.005));
@@ -152,8 +155,7 @@ public abstract class LockFairnessContract extends Contract {
         long began = fixture.time().nanos();
         lease.close();
         LockLease overtaking = await(next);
-        assertThat(since(began))
-                .isLessThan(Duration.ofMillis(waited == 0 ? 250 : 50).plus(fixture.slack()));
+        inTime(Duration.ofMillis(100).minus(fixture.slack()), began);
         int asked = still.wire().count(Verb.ACQUIRE);
         still.goOn();
         fixture.eventually("it asks again", () -> still.wire().count(Verb.ACQUIRE) > asked);

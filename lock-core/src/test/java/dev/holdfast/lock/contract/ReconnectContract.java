@@ -6,12 +6,21 @@ import dev.holdfast.lock.EngineAccess;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.LossCause;
+import dev.holdfast.lock.ReleaseOutcome;
+import dev.holdfast.lock.spi.Kind;
+import dev.holdfast.lock.spi.LeaseStore;
+import dev.holdfast.lock.spi.LeaseStore.Renewal;
+import dev.holdfast.lock.spi.OwnerId;
+import dev.holdfast.lock.testing.FaultyStore.Fault;
+import dev.holdfast.lock.testing.FaultyStore.Verb;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -118,6 +127,77 @@ public abstract class ReconnectContract extends Contract {
                         .map(LockLease::fencingToken)
                         .distinct())
                 .hasSize(2);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aTryThatIsInFlightDuringAReconnectDoesNotFindTheNameTakenByItself(Exclusive exclusive) {
+        Peer peer = peer();
+        peer.wire().fault(Verb.ACQUIRE, Fault.HELD_REPLY);
+        CompletionStage<Optional<LockLease>> tried =
+                exclusive.of(peer.locks(), name).tryAcquireAsync();
+        peer.wire().fault(Verb.ACQUIRE, Fault.NONE);
+        peer.wire().fault(Verb.LEAVE, Fault.HELD_REQUEST);
+        peer.wire().resumed();
+        fixture.eventually("the try ends", () -> {
+            peer.wire().letGo();
+            return isDone(tried);
+        });
+        assertThat(await(tried)).isPresent();
+    }
+
+    @Test
+    void aRetainedLockThatHasGotANewIdIsNotTakenByItself() {
+        Peer peer = peer();
+        LeaseOptions retained = LeaseOptions.defaults().withRetention(Duration.ofSeconds(20));
+        peer.take(name, retained).close();
+        peer.wire().fault(Verb.RENEW, Fault.DONE_IN_SILENCE);
+        peer.wire().resumed();
+        assertThat(peer.lock(name, longManual()).tryAcquire()).isPresent();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLeaseOutlivesAFailoverToAReplicaThatHasMissedItsNewIds(Exclusive exclusive) {
+        Peer holder = peer();
+        LockLease lease = take(holder, exclusive);
+        // The client learns of the first failover by a reconnect, and of the second only by a refused renewal.
+        undoNewIds(holder, lease, exclusive.kind);
+        holder.wire().resumed();
+        lease.renew();
+        undoNewIds(holder, lease, exclusive.kind);
+        lease.renew();
+        assertThat(exclusive.of(peer().locks(), name).tryAcquire()).isEmpty();
+        undoNewIds(holder, lease, exclusive.kind);
+        assertThat(lease.release()).isEqualTo(ReleaseOutcome.RELEASED);
+        assertThat(exclusive.of(holder.locks(), name).tryAcquire()).isPresent();
+    }
+
+    @Test
+    void aDowngradeOutlivesAFailoverToAReplicaThatHasMissedTheNewIds() {
+        Peer holder = peer();
+        LockLease writing = take(holder, Exclusive.WRITER);
+        undoNewIds(holder, writing, Kind.WRITE);
+        LockLease reading = await(holder.readWriteLock(name, longManual()).downgradeAsync(writing));
+        assertThat(reading.release()).isEqualTo(ReleaseOutcome.RELEASED);
+    }
+
+    /** The lease gets two new owner ids. Then the store has the one from before again, as a promoted replica would. */
+    private void undoNewIds(Peer holder, LockLease lease, Kind kind) {
+        LeaseStore store = fixture.store();
+        OwnerId replicated = holderIn(store, kind);
+        for (int i = 0; i < 2; i++) {
+            holder.wire().resumed();
+            lease.renew();
+        }
+        OwnerId newest = holderIn(store, kind);
+        assertThat(newest).isNotEqualTo(replicated);
+        Renewal undo = new Renewal(name, newest, leases(1), replicated);
+        assertThat(await(store.renewAll(List.of(undo)).get(0))).isTrue();
+    }
+
+    private OwnerId holderIn(LeaseStore store, Kind kind) {
+        return await(store.inspector().inspect(kind, name)).holders().get(0).owner();
     }
 
     private Peer copied() {

@@ -10,34 +10,46 @@ class ClaimLengthTest {
 
     private static final Duration LEASE = Duration.ofSeconds(30);
 
-    private final ClaimLength claims = new ClaimLength();
+    private final ClaimLength claims = new ClaimLength(0);
+    private long now;
 
-    private void answer(int times, Duration after) {
-        for (int i = 0; i < times; i++) claims.answered(after.toNanos());
+    private void reply(long afterMillis) {
+        long sent = now;
+        now += ofMillis(afterMillis).toNanos();
+        claims.replied(sent, now);
     }
 
     @Test
-    void aNewClientOfANearStoreHasTheShortestClaimAfterFifteenAnswers() {
-        assertThat(claims.within(LEASE)).isEqualTo(ofMillis(200));
-        answer(15, ofMillis(1));
-        assertThat(claims.within(LEASE)).isEqualTo(ofMillis(30));
-        assertThat(claims.isEnough(ofMillis(200), LEASE))
-                .as("a new client still confirms each grant first")
-                .isFalse();
+    void aNewClientHasTheShortestClaimAlsoAfterASlowFirstReply() {
+        assertThat(claims.within(LEASE)).isEqualTo(ofMillis(50));
+        reply(300);
+        assertThat(claims.within(LEASE)).isEqualTo(ofMillis(50));
     }
 
     @Test
-    void theClaimOfADistantStoreLastsForTwoRoundTripsAtAllTimes() {
-        for (int i = 0; i < 100; i++) {
-            answer(1, ofMillis(80));
-            assertThat(claims.within(LEASE)).isGreaterThan(ofMillis(160));
-        }
+    void theClaimFollowsTheRoundTrip() {
+        reply(80);
+        reply(90);
+        assertThat(claims.within(LEASE)).isEqualTo(ofMillis(160));
+        reply(1);
+        assertThat(claims.within(LEASE)).isEqualTo(ofMillis(50));
     }
 
     @Test
-    void laterAFewQuickAnswersDoNotUndoSlowOnes() {
-        answer(51, ofMillis(100));
-        answer(15, ofMillis(1));
-        assertThat(claims.within(LEASE)).isGreaterThan(ofMillis(200));
+    void aPauseWithSeveralRequestsInFlightDoesNotLengthenTheClaim() {
+        reply(1);
+        long sent = now;
+        reply(400);
+        claims.replied(sent, now + 1);
+        claims.replied(sent, now + 2);
+        assertThat(claims.within(LEASE)).isEqualTo(ofMillis(50));
+    }
+
+    @Test
+    void theClaimGrowsFromTheSecondMissOnUpToALimit() {
+        assertThat(claims.afterMiss(ofMillis(50), 1, LEASE)).isEqualTo(ofMillis(50));
+        assertThat(claims.afterMiss(ofMillis(50), 2, LEASE)).isEqualTo(ofMillis(200));
+        assertThat(claims.afterMiss(ofMillis(800), 4, LEASE)).isEqualTo(ofMillis(3000));
+        assertThat(claims.afterMiss(ofMillis(800), 4, ofMillis(900))).isEqualTo(ofMillis(900));
     }
 }

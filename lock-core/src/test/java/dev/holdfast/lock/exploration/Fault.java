@@ -15,6 +15,7 @@ enum Fault {
     TWICE("arrives again when a claim is over"),
 
     // ---- the server, before it executes a command
+    DISCONNECTS("closes all connections, and all connect anew"),
     FORGETS("forgets everything"),
     FAILS_OVER("forgets everything in a failover, and all connect anew"),
     CLOCK_FORWARD("has its clock set forward by more than a lease"),
@@ -35,7 +36,7 @@ enum Fault {
     static final List<Fault> OF_AN_ANSWER = List.of(LOST, OVERTAKEN);
 
     static final List<Fault> OF_A_MESSAGE = List.of(LOST, OVERTAKEN, CLAIM_LATE, LEASE_LATE, TWICE);
-    static final List<Fault> OF_THE_SERVER = List.of(FORGETS, FAILS_OVER, CLOCK_FORWARD, CLOCK_BACK);
+    static final List<Fault> OF_THE_SERVER = List.of(DISCONNECTS, FORGETS, FAILS_OVER, CLOCK_FORWARD, CLOCK_BACK);
     static final List<Fault> OF_ITS_COUNT = List.of(MISCOUNTS);
     static final List<Fault> OF_A_PROCESS = List.of(PAUSED, PAUSED_LONG, SUSPENDED, CRASHES);
 
@@ -55,6 +56,14 @@ enum Fault {
             case CLAIM_LATE, TWICE, PAUSED -> MORE_THAN_A_CLAIM;
             case LEASE_LATE, PAUSED_LONG, SUSPENDED, CLOCK_FORWARD, CLOCK_BACK -> MORE_THAN_A_LEASE;
             default -> Duration.ZERO;
+        };
+    }
+
+    /** Whether a plain {@code SET NX PX} lock with a watchdog can lose its lease by this fault. */
+    boolean breaksAPlainLock() {
+        return switch (this) {
+            case LEASE_LATE, PAUSED_LONG, SUSPENDED, CRASHES, FORGETS, FAILS_OVER, CLOCK_FORWARD -> true;
+            default -> false;
         };
     }
 }

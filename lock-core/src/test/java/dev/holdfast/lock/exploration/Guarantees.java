@@ -41,7 +41,7 @@ final class Guarantees {
 
     void serverHas(Fault fault) {
         tokenForgotten |= fault == Fault.FORGETS || fault == Fault.FAILS_OVER;
-        if (fault != Fault.CLOCK_BACK) twoMayHoldUntil = run.time.elapsedNanos() + Setting.LEASE.toNanos();
+        if (fault.breaksAPlainLock()) twoMayHoldUntil = run.time.elapsedNanos() + Setting.LEASE.toNanos();
     }
 
     private boolean twoMayHold() {
@@ -63,6 +63,8 @@ final class Guarantees {
     void begins(Hold hold) {
         long token = hold.lease.fencingToken();
         holds.add(hold);
+        if (!isExcused(hold) && hold.lease.remaining().compareTo(Setting.LEASE.dividedBy(2)) < 0)
+            broken(hold + " begins with a lease of " + hold.lease.remaining().toMillis() + " ms");
         check();
         if (token <= lastToken && !twoMayHold()) broken("the token of " + hold + " is not larger than all before");
         lastToken = Math.max(lastToken, token);
@@ -76,6 +78,7 @@ final class Guarantees {
     void check() {
         for (Hold hold : holds)
             if (hold.isLostInSilence(run.time.elapsedNanos())) broken(hold + " has lost the lock, and is not told");
+        checkAsAUser();
         if (twoMayHold()) return;
         Hold believer = null;
         for (Hold hold : holds) {
@@ -83,6 +86,21 @@ final class Guarantees {
             if (believer != null) broken(believer + " and " + hold + " both hold the lock");
             believer = hold;
         }
+    }
+
+    /** A hold lasts from the return of {@code acquire()} to the release, whatever {@code isHeld()} says. */
+    private void checkAsAUser() {
+        Hold inside = null;
+        for (Hold hold : holds) {
+            if (isExcused(hold)) continue;
+            if (hold.isLost()) broken(hold + " has lost a lease that a plain lock would have kept");
+            if (inside != null) broken(inside + " and " + hold + " both hold the lock");
+            inside = hold;
+        }
+    }
+
+    private boolean isExcused(Hold hold) {
+        return hold.worker.process.excused || hold.began <= twoMayHoldUntil;
     }
 
     /** When nothing happens any more. */

@@ -9,15 +9,21 @@ final class Hold {
 
     final Worker worker;
     final LockLease lease;
+    final long began;
     private final CompletableFuture<LossCause> lost;
 
     /** Since when the lease is over and its holder, who could be told, is not. Negative if that is not so. */
     private long untoldSince = -1;
 
-    Hold(Worker worker, LockLease lease) {
+    Hold(Worker worker, LockLease lease, long began) {
         this.worker = worker;
         this.lease = lease;
+        this.began = began;
         this.lost = lease.whenLost().toCompletableFuture();
+    }
+
+    boolean isLost() {
+        return lost.isDone();
     }
 
     /** Whether its thread could act now, and believe that it may. */

@@ -32,7 +32,6 @@ final class Network implements LeaseStore {
     private final Set<OwnerId> queued = new HashSet<>();
     private GrantListener listener;
     private Subscription subscription = () -> {};
-    private boolean direct;
 
     Network(Run run, Process process) {
         this.run = run;
@@ -124,7 +123,6 @@ final class Network implements LeaseStore {
     private <T> CompletionStage<T> send(String what, Supplier<CompletionStage<T>> command, Consumer<T> told) {
         CompletableFuture<T> reply = new CompletableFuture<>();
         if (process.isDead()) return reply;
-        if (direct) return command.get();
         open.add(reply);
         reply.whenComplete((value, failure) -> open.remove(reply));
         travel(Fault.OF_A_COMMAND, "the " + what + " of " + process, () -> execute(command, told, reply, what));
@@ -159,16 +157,13 @@ final class Network implements LeaseStore {
     private void travel(List<Fault> possible, String what, Runnable arrival) {
         Fault fault = run.chances.next(possible);
         if (fault != Fault.NONE) run.story.tellFault(what, " ", fault.text);
+        // A plain lock needs no notifications.
+        process.excused |= fault.breaksAPlainLock() && !possible.equals(Fault.OF_A_MESSAGE);
         if (fault == Fault.TWICE) run.after(Run.HOP, arrival);
         if (fault != Fault.LOST) run.after(fault.lasts().plus(Run.HOP), arrival);
     }
 
     // ---- connections
-
-    /** Whether everything arrives at once, and nothing can go wrong. */
-    void isDirect(boolean direct) {
-        this.direct = direct;
-    }
 
     /** The process has crashed, and the server has noticed. */
     void disconnect() {
@@ -193,13 +188,8 @@ final class Network implements LeaseStore {
 
         @Override
         public void granted(String name, OwnerId owner, long grant) {
-            granted(name, owner, grant, owner.claim());
-        }
-
-        @Override
-        public void granted(String name, OwnerId owner, long grant, Duration reserved) {
             run.guarantees.granted(owner, grant);
-            message("that it was granted the lock", () -> listener.granted(name, owner, grant, reserved));
+            message("that it was granted the lock", () -> listener.granted(name, owner, grant));
         }
 
         @Override

@@ -2,7 +2,6 @@ package dev.holdfast.lock.exploration;
 
 import dev.holdfast.lock.EngineAccess;
 import dev.holdfast.lock.Locks;
-import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.lock.testing.ClientClock;
@@ -18,6 +17,10 @@ final class Process {
     private final ClientClock clock;
     final Network network;
     final Locks locks;
+
+    /** Whether it has met a fault by which it could have lost a plain lock. */
+    boolean excused;
+
     private boolean dead;
     private boolean asleep;
     private boolean suspended;
@@ -46,20 +49,10 @@ final class Process {
         run.after(time, () -> arrive(what, task));
     }
 
-    /** The server answers so often and so quickly that the client uses a grant before it has confirmed it. */
-    void gainExperience() {
-        String other = "another lock";
-        OwnerId holder = new OwnerId("somebody", 1, Setting.LEASE);
-        run.server.data().acquire(other, holder, Setting.LEASE, false);
-        network.isDirect(true);
-        for (int i = 0; i < 250; i++) locks.lock(other).tryAcquireAsync();
-        network.isDirect(false);
-        run.server.data().leave(other, holder);
-    }
-
     private void suffer(Fault fault, String before) {
         if (fault == Fault.NONE) return;
         run.story.tellFault(id, " ", fault.text, ", just before it ", before);
+        excused |= fault.breaksAPlainLock();
         if (fault == Fault.CRASHES) {
             dead = true;
             network.disconnect();

@@ -52,7 +52,6 @@ final class Run {
 
     private void begin(String id, Duration delay) {
         Process process = new Process(this, id);
-        if (setting == Setting.EXPERIENCE) process.gainExperience();
         processes.add(process);
         for (int i = 1; i <= setting.threads; i++) {
             Worker worker = new Worker(this, process, setting.threads == 1 ? id : id + i);
@@ -93,9 +92,11 @@ final class Run {
         switch (fault) {
             case CLOCK_FORWARD -> server.jump(fault.lasts());
             case CLOCK_BACK -> server.jump(fault.lasts().negated());
+            case DISCONNECTS -> {}
             default -> server.loseEverything();
         }
-        if (fault == Fault.FAILS_OVER) processes.forEach(process -> process.network.reconnect());
+        if (fault == Fault.FAILS_OVER || fault == Fault.DISCONNECTS)
+            processes.forEach(process -> process.network.reconnect());
         return server.isDown();
     }
 

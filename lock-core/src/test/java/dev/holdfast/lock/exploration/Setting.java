@@ -11,8 +11,7 @@ enum Setting {
     LONG_WORK("two clients that have to renew", 2, 1, 1),
     IMPATIENCE("two clients that do not wait for long", 2, 1, 2),
     RETENTION("two clients that retain the lock", 2, 1, 2),
-    CLUSTER("two clients on a cluster, where nobody counts subscribers", 2, 1, 2),
-    EXPERIENCE("two clients that know the server to be quick", 2, 1, 2);
+    CLUSTER("two clients on a cluster, where nobody counts subscribers", 2, 1, 2);
 
     static final Duration LEASE = Duration.ofSeconds(4);
 

@@ -62,13 +62,12 @@ final class Worker {
     }
 
     private void holds(LockLease lease) {
-        Hold hold = new Hold(this, lease);
+        Hold hold = new Hold(this, lease, run.time.elapsedNanos());
         run.story.tell(id, " holds the lock, with ", run.story.token(lease.fencingToken() / 256));
         run.guarantees.begins(hold);
         Resource.Version read = run.resource.read(id, lease.fencingToken());
         process.after(run.setting.work(), "has done its work", () -> {
-            if (read != null && lease.isHeld())
-                process.arrive("writes, having seen that it holds the lock", () -> write(hold, read));
+            if (read != null) write(hold, read);
             else release(hold);
         });
     }

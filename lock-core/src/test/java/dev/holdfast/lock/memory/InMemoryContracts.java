@@ -6,6 +6,7 @@ import dev.holdfast.lock.contract.DeadWaiterContract;
 import dev.holdfast.lock.contract.DeadlockContract;
 import dev.holdfast.lock.contract.FencingContract;
 import dev.holdfast.lock.contract.ForceReleaseContract;
+import dev.holdfast.lock.contract.FullLeaseContract;
 import dev.holdfast.lock.contract.InspectionContract;
 import dev.holdfast.lock.contract.JavaLockContract;
 import dev.holdfast.lock.contract.JavaReadWriteLockContract;
@@ -57,6 +58,8 @@ class InMemoryContracts {
     static class Fencing extends FencingContract implements InMemory {}
 
     static class ForceRelease extends ForceReleaseContract implements InMemory {}
+
+    static class FullLease extends FullLeaseContract implements InMemory {}
 
     static class Inspection extends InspectionContract implements InMemory {}
 

@@ -1,6 +1,7 @@
 package dev.holdfast.lock.memory;
 
 import dev.holdfast.lock.contract.Exclusive;
+import dev.holdfast.lock.contract.FullLeaseContract;
 import dev.holdfast.lock.contract.LeaseContract;
 import dev.holdfast.lock.contract.LeaseFaultContract;
 import dev.holdfast.lock.contract.LockBadInputContract;
@@ -21,6 +22,8 @@ class InMemoryLastPermitContracts {
             return Exclusive.LAST_PERMIT;
         }
     }
+
+    static class FullLease extends FullLeaseContract implements LastPermit {}
 
     static class Lease extends LeaseContract implements LastPermit {}
 

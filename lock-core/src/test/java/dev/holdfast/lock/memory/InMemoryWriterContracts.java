@@ -2,6 +2,7 @@ package dev.holdfast.lock.memory;
 
 import dev.holdfast.lock.contract.Exclusive;
 import dev.holdfast.lock.contract.FencingContract;
+import dev.holdfast.lock.contract.FullLeaseContract;
 import dev.holdfast.lock.contract.JavaLockContract;
 import dev.holdfast.lock.contract.LeaseContract;
 import dev.holdfast.lock.contract.LeaseFaultContract;
@@ -25,6 +26,8 @@ class InMemoryWriterContracts {
     }
 
     static class Fencing extends FencingContract implements Writer {}
+
+    static class FullLease extends FullLeaseContract implements Writer {}
 
     static class JavaLock extends JavaLockContract implements Writer {}
 

@@ -5,6 +5,7 @@ import dev.holdfast.lock.contract.ClosingContract;
 import dev.holdfast.lock.contract.DeadWaiterContract;
 import dev.holdfast.lock.contract.FencingContract;
 import dev.holdfast.lock.contract.ForceReleaseContract;
+import dev.holdfast.lock.contract.FullLeaseContract;
 import dev.holdfast.lock.contract.InspectionContract;
 import dev.holdfast.lock.contract.JavaLockContract;
 import dev.holdfast.lock.contract.LeaderElectionContract;
@@ -48,6 +49,8 @@ class QuorumOfFiveContracts {
     static class Fencing extends FencingContract implements OfFive {}
 
     static class ForceRelease extends ForceReleaseContract implements OfFive {}
+
+    static class FullLease extends FullLeaseContract implements OfFive {}
 
     static class Inspection extends InspectionContract implements OfFive {}
 

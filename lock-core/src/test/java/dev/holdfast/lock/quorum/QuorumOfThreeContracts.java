@@ -3,6 +3,7 @@ package dev.holdfast.lock.quorum;
 import dev.holdfast.lock.contract.Binding;
 import dev.holdfast.lock.contract.FencingContract;
 import dev.holdfast.lock.contract.ForceReleaseContract;
+import dev.holdfast.lock.contract.FullLeaseContract;
 import dev.holdfast.lock.contract.LockBadInputContract;
 import dev.holdfast.lock.contract.LockContract;
 import dev.holdfast.lock.contract.LockFairnessContract;
@@ -35,6 +36,8 @@ class QuorumOfThreeContracts {
     static class LockBadInput extends LockBadInputContract implements OfThree {}
 
     static class LockFairness extends LockFairnessContract implements OfThree {}
+
+    static class FullLease extends FullLeaseContract implements OfThree {}
 
     static class LockWait extends LockWaitContract implements OfThree {}
 

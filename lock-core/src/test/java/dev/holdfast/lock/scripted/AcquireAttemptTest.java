@@ -2,25 +2,19 @@ package dev.holdfast.lock.scripted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.LockListener.Arrival;
-import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.scripted.ScriptedStore.Question;
 import dev.holdfast.lock.spi.OwnerId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** What a client asks the store while it waits for a lock, and how it interprets answers and messages. */
 class AcquireAttemptTest extends Scripted {
-
-    /** Polled every 80 ms. */
-    private static final LeaseOptions BRIEF = AUTOMATIC.withDuration(millis(240));
 
     @Test
     @DisplayName("A waiter polls every second, with the same owner id")
@@ -32,7 +26,7 @@ class AcquireAttemptTest extends Scripted {
         assertThat(first.owner().claim()).isEqualTo(CLAIM);
         first.busy(5, Duration.ofSeconds(20));
         // The first poll comes sooner, since the store does not tell a new waiter what it tells the others.
-        after(millis(199));
+        after(millis(49));
         store.nothing();
         after(millis(1));
         store.next("acquire").busy(5, Duration.ofSeconds(20));
@@ -52,7 +46,7 @@ class AcquireAttemptTest extends Scripted {
         Question first = store.next("acquire");
         assertThat(first.owner().claim()).isEqualTo(CLAIM);
         first.busy(5, Duration.ofSeconds(20));
-        after(millis(200));
+        after(millis(50));
         store.next("acquire").busy(5, Duration.ofSeconds(20));
         after(millis(299));
         store.nothing();
@@ -64,8 +58,8 @@ class AcquireAttemptTest extends Scripted {
     @DisplayName("A poll follows right after the holder's lease if that ends sooner")
     void aPollComesWhenTheHoldersLeaseEnds() {
         acquire(AUTOMATIC);
-        store.next("acquire").busy(5, millis(200));
-        after(millis(199));
+        store.next("acquire").busy(5, millis(20));
+        after(millis(19));
         store.nothing();
         after(millis(3));
         store.next("acquire");
@@ -87,14 +81,14 @@ class AcquireAttemptTest extends Scripted {
     @DisplayName("A caller hears of a timeout or a failure when its place in the queue is being given up, not before")
     void itsNextRequestDoesNotMeetTheEarlierOne() {
         CompletableFuture<Optional<LockLease>> timed =
-                locks.lock(NAME, AUTOMATIC).tryAcquireAsync(millis(100)).toCompletableFuture();
+                locks.lock(NAME, AUTOMATIC).tryAcquireAsync(millis(40)).toCompletableFuture();
         CompletableFuture<LockLease> next = timed.thenCompose(none -> acquire(AUTOMATIC));
         store.next("acquire").busy(5, LEASE);
-        after(millis(100));
+        after(millis(40));
         store.next("leave").is(false);
         next.exceptionally(failure -> acquire(AUTOMATIC).getNow(null));
         store.next("acquire").busy(5, LEASE);
-        after(millis(200));
+        after(millis(50));
         store.next("acquire").forbidden();
         store.next("leave");
         store.next("acquire");
@@ -135,33 +129,12 @@ class AcquireAttemptTest extends Scripted {
     }
 
     @Test
-    void aGrantMessageIsValidForTheClaimSinceTheLastAnsweredQuestion() {
-        CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
-        Question asked = store.next("acquire");
-        after(millis(10));
-        asked.busy(5, LEASE);
-        after(millis(40));
-        store.message(NAME, asked.owner(), 6);
-        LockLease lease = got(stage);
-        assertThat(arrivals).containsExactly(Arrival.MESSAGE);
-        assertThat(lease.isHeld()).isTrue();
-        assertThat(lease.remaining()).isEqualTo(certain(RESERVED, millis(50)));
-        assertThat(lease.fencingToken()).isEqualTo(6 * 256);
-        Question renewal = confirmation(lease);
-        assertThat(renewal.owner()).isEqualTo(asked.owner());
-        assertThat(renewal.lease()).isEqualTo(LEASE);
-        after(millis(50));
-        renewal.is(true);
-        assertThat(lease.remaining()).isEqualTo(certain(LEASE, millis(50)));
-    }
-
-    @Test
     @DisplayName("A name that is reserved for the short claim only is used when the store has granted the full lease")
     void aShortClaimIsConfirmedBeforeTheNameIsUsed() {
         CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
         Question asked = store.next("acquire");
         asked.busy(5, LEASE);
-        store.message(NAME, asked.owner(), 6, CLAIM);
+        store.message(NAME, asked.owner(), 6);
         assertThat(stage).isNotDone();
         Question confirming = store.next("acquire");
         assertThat(confirming.owner()).isEqualTo(asked.owner());
@@ -171,83 +144,71 @@ class AcquireAttemptTest extends Scripted {
     }
 
     @Test
-    @DisplayName("A new client, whose JVM still loads classes, uses no name before its grant is confirmed")
-    void aNewClientConfirmsEachGrantFirst() {
-        ScriptedStore another = new ScriptedStore();
-        Locks fresh = Locks.builder(another).time(time).build();
-        CompletionStage<LockLease> stage = fresh.lock(NAME, AUTOMATIC).acquireAsync();
-        Question asked = another.next("acquire");
+    void aWaiterWhoseLinkHasBecomeSlowGetsALongerClaimAfterOneMiss() {
+        CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
+        Question asked = store.next("acquire");
+        after(millis(80));
         asked.busy(5, LEASE);
-        another.message(NAME, asked.owner(), 6);
-        assertThat(stage.toCompletableFuture()).isNotDone();
-        another.next("acquire");
-    }
-
-    @Test
-    @DisplayName("Who hears of a grant too late claims names for longer from then on")
-    void aLateMessageMakesTheClaimsLonger() {
-        for (int i = 0; i < 6; i++) {
-            CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
-            Question asked = store.next("acquire");
-            asked.busy(5, LEASE);
-            after(millis(150));
-            store.message(NAME, asked.owner(), 6);
-            store.next("acquire").granted(6);
-            got(stage).releaseAsync();
-            store.next("leave").is(true);
-        }
-        acquire(AUTOMATIC);
-        assertThat(store.next("acquire").owner().claim()).isGreaterThan(CLAIM);
-    }
-
-    @Test
-    @DisplayName("The number of a grant tells when the store made it, so a waiter need not ask again after a long wait")
-    void theNumberOfAGrantTellsWhenItWasMade() {
-        CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
-        Question asked = store.next("acquire");
-        asked.busy(5, LEASE, 7_000_000);
-        after(millis(900));
-        store.message(NAME, asked.owner(), 7_850_000);
-        // 850 ms after the question by the store's clock: at least 841.5 ms by this one.
-        assertThat(got(stage).remaining()).isEqualTo(certain(RESERVED, Duration.ofNanos(58_500_000)));
-    }
-
-    @Test
-    void aGrantIsNeverThoughtToBeMadeInTheFuture() {
-        CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
-        Question asked = store.next("acquire");
-        asked.busy(5, LEASE, 7_000_000);
-        after(millis(900));
-        store.message(NAME, asked.owner(), Long.MAX_VALUE / 256);
-        assertThat(got(stage).remaining()).isLessThanOrEqualTo(certain(RESERVED, Duration.ZERO));
-    }
-
-    @Test
-    @DisplayName(
-            "A process that stood still for longer than a poll asks again: the store's clock may have been set since")
-    void aProcessThatStoodStillDoesNotRelyOnTheStoresClock() {
-        CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
-        Question asked = store.next("acquire");
-        asked.busy(5, LEASE, 7_000_000);
-        after(millis(1000));
-        store.next("acquire").unknown();
-        after(millis(251));
-        store.next("acquire");
-        store.message(NAME, asked.owner(), 8_250_000);
-        assertThat(stage).isNotDone();
-    }
-
-    @Test
-    @DisplayName("Numbers that are ahead of the store's clock, which was set back, do not tell when a grant was made")
-    void numbersAheadOfTheClockProveNothing() {
-        CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
-        Question asked = store.next("acquire");
-        asked.busy(8_000_000, LEASE, 7_000_000);
-        after(millis(900));
-        store.message(NAME, asked.owner(), 8_000_001);
-        assertThat(stage).isNotDone();
-        store.next("acquire").granted(8_000_001);
+        store.message(NAME, asked.owner(), 6);
+        after(millis(80));
+        store.next("acquire").busy(7, LEASE);
+        Question leave = store.next("leave");
+        assertThat(leave.owner()).isEqualTo(asked.owner());
+        store.nothing();
+        leave.is(false);
+        Question again = store.next("acquire");
+        assertThat(again.owner().claim()).isEqualTo(millis(160));
+        again.granted(8);
         assertThat(got(stage).isHeld()).isTrue();
+    }
+
+    @Test
+    void aWaiterKeepsItsClaimAfterOnePauseAndGetsALongerOneAfterTheSecondMiss() {
+        acquire(AUTOMATIC);
+        Question asked = store.next("acquire");
+        asked.busy(5, LEASE);
+        store.message(NAME, asked.owner(), 6);
+        store.next("acquire").busy(7, LEASE);
+        store.nothing();
+        store.message(NAME, asked.owner(), 8);
+        store.next("acquire").busy(9, LEASE);
+        store.next("leave").is(false);
+        assertThat(store.next("acquire").owner().claim()).isEqualTo(millis(200));
+    }
+
+    @Test
+    void aGrantForAShorterLeaseThanTheCallersIsRequestedAgain() {
+        CompletableFuture<LockLease> brief = acquire(AUTOMATIC.withDuration(millis(500)));
+        CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
+        Question asked = store.next("acquire");
+        brief.cancel(true);
+        asked.granted(6);
+        assertThat(stage).isNotDone();
+        store.next("acquire").granted(6);
+        assertThat(got(stage).remaining()).isEqualTo(certain(LEASE, Duration.ZERO));
+    }
+
+    @Test
+    void aGrantWithLessThanHalfOfItsLeaseIsRequestedOnceMore() {
+        CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
+        after(millis(20_000));
+        store.next("acquire").granted(6);
+        assertThat(stage).isNotDone();
+        after(millis(16_000));
+        store.next("acquire").granted(6);
+        assertThat(got(stage).remaining()).isEqualTo(certain(LEASE, millis(16_000)));
+    }
+
+    @Test
+    void theNextPollsWhenTheClaimAheadEndsAlsoIfItsRequestWasInFlight() {
+        acquire(AUTOMATIC);
+        Question asked = store.next("acquire");
+        asked.busy(5, LEASE);
+        after(millis(50));
+        store.isNext(NAME, asked.owner(), CLAIM);
+        store.next("acquire").busy(5, LEASE);
+        after(CLAIM.plusMillis(1));
+        store.next("acquire");
     }
 
     @Test
@@ -257,7 +218,7 @@ class AcquireAttemptTest extends Scripted {
         Question asked = store.next("acquire");
         store.isNext(NAME, asked.owner(), CLAIM);
         asked.busy(5, LEASE);
-        after(millis(200));
+        after(millis(50));
         store.next("acquire").busy(5, LEASE);
         after(millis(300));
         store.isNext(NAME, new OwnerId("somebody", 9999, CLAIM), CLAIM);
@@ -273,45 +234,6 @@ class AcquireAttemptTest extends Scripted {
     }
 
     @Test
-    @DisplayName("An unanswered question does not move the deadline of a grant message")
-    void anUnansweredPollProvesNothing() {
-        CompletableFuture<LockLease> stage = acquire(BRIEF);
-        Question asked = store.next("acquire");
-        asked.busy(5, LEASE);
-        after(millis(80));
-        store.next("acquire");
-        after(millis(10));
-        store.message(NAME, asked.owner(), 6);
-        assertThat(got(stage).remaining()).isEqualTo(certain(RESERVED, millis(90)));
-    }
-
-    @Test
-    void aGrantMessageBeforeTheFirstAnswerCountsFromTheFirstQuestion() {
-        CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
-        Question asked = store.next("acquire");
-        after(millis(30));
-        store.message(NAME, asked.owner(), 6);
-        assertThat(got(stage).remaining()).isEqualTo(certain(RESERVED, millis(30)));
-        confirmation(got(stage)).is(true);
-        asked.busy(5, LEASE);
-        store.nothing();
-        assertThat(got(stage).isHeld()).isTrue();
-    }
-
-    @Test
-    @DisplayName("A grant message is not enough if half of its claim may be over: the store is asked for a full lease")
-    void aMessageAfterHalfOfTheClaimIsConfirmed() {
-        CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
-        Question asked = store.next("acquire");
-        asked.busy(5, LEASE);
-        after(millis(97));
-        store.message(NAME, asked.owner(), 6);
-        assertThat(stage).isNotDone();
-        store.next("acquire").granted(6);
-        assertThat(got(stage).remaining()).isEqualTo(certain(LEASE, Duration.ZERO));
-    }
-
-    @Test
     @DisplayName("A grant message that arrives after its deadline is confirmed by the store first")
     void aLateMessageIsConfirmed() {
         CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
@@ -319,7 +241,7 @@ class AcquireAttemptTest extends Scripted {
         asked.busy(5, LEASE);
         after(millis(1000));
         Question poll = store.next("acquire");
-        after(RESERVED);
+        after(CLAIM);
         store.message(NAME, asked.owner(), 6);
         assertThat(stage).isNotDone();
         poll.unknown();
@@ -329,51 +251,27 @@ class AcquireAttemptTest extends Scripted {
     }
 
     @Test
-    @DisplayName("A message about a grant that had lapsed by the last answer is ignored")
-    void aStaleMessageIsIgnored() {
-        CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
+    void aReplyThatIsOlderThanTheGrantIsNoMiss() {
+        acquire(AUTOMATIC);
         Question asked = store.next("acquire");
-        asked.busy(9, LEASE);
-        store.message(NAME, asked.owner(), 8);
-        store.message(NAME, asked.owner(), 9);
-        assertThat(stage).isNotDone();
-        store.nothing();
-        store.message(NAME, asked.owner(), 10);
-        assertThat(got(stage).fencingToken()).isEqualTo(10 * 256);
+        for (int grant = 6; grant < 10; grant++) {
+            store.message(NAME, asked.owner(), grant);
+            asked.busy(5, LEASE);
+            asked = store.next("acquire");
+            assertThat(asked.owner().claim()).isEqualTo(CLAIM);
+        }
     }
 
+    /** A release would cut a minimum hold short, and the owner may be that of a copy of this process. */
     @Test
-    void theHighestGrantNumberSeenDecides() {
-        CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
-        Question asked = store.next("acquire");
-        asked.busy(9, LEASE);
-        after(millis(1000));
-        store.next("acquire").busy(0, LEASE);
-        store.message(NAME, asked.owner(), 9);
-        assertThat(stage).isNotDone();
-    }
-
-    @Test
-    @DisplayName("A grant message for an owner that nobody here waits for any more is answered by a release")
-    void aMessageToAnEndedOwnerIsAnsweredByLeave() {
+    void aMessageToAnEndedOwnerIsIgnored() {
         CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
         Question asked = store.next("acquire");
         asked.granted(1);
         got(stage).releaseAsync();
         store.next("leave").is(true);
-        store.message(NAME, asked.owner(), 5);
-        after(millis(20));
-        assertThat(store.next("leave").owner()).isEqualTo(asked.owner());
-        store.nothing();
-    }
-
-    /** It may be for a process that was copied from this one, and has the same client id. */
-    @Test
-    void aMessageToAnOwnerThatNobodyHereMadeIsIgnored() {
-        acquire(AUTOMATIC);
-        store.next("acquire").busy(1, LEASE);
-        store.message(NAME, new OwnerId("somebody", 9999, CLAIM), 6);
-        after(millis(20));
+        store.message(NAME, asked.owner(), 1);
+        after(LEASE);
         store.nothing();
     }
 
@@ -384,7 +282,7 @@ class AcquireAttemptTest extends Scripted {
         asked.busy(5, LEASE);
         store.message(NAME, asked.owner(), 6);
         store.message(NAME, asked.owner(), 6);
-        confirmation(got(stage)).is(true);
+        store.next("acquire").granted(6);
         store.message(NAME, asked.owner(), 6);
         store.nothing();
         assertThat(arrivals).hasSize(1);
@@ -491,36 +389,6 @@ class AcquireAttemptTest extends Scripted {
     }
 
     @Test
-    @DisplayName("An answer older than the hold it led to does not cause a second release")
-    void anAnswerOlderThanTheHoldIsIgnored() {
-        CompletableFuture<LockLease> stage = acquire(BRIEF);
-        Question asked = store.next("acquire");
-        asked.busy(5, LEASE);
-        after(millis(80));
-        Question poll = store.next("acquire");
-        store.message(NAME, asked.owner(), 7);
-        got(stage).releaseAsync();
-        store.next("leave");
-        poll.busy(6, LEASE);
-        store.nothing();
-    }
-
-    @Test
-    void aQuestionThatReachesTheStoreAfterTheReleaseIsUndone() {
-        CompletableFuture<LockLease> stage = acquire(BRIEF);
-        Question asked = store.next("acquire");
-        asked.busy(5, LEASE);
-        after(millis(80));
-        Question poll = store.next("acquire");
-        store.message(NAME, asked.owner(), 7);
-        confirmation(got(stage));
-        got(stage).releaseAsync();
-        store.next("leave").is(true);
-        poll.granted(9);
-        assertThat(store.next("leave").owner()).isEqualTo(asked.owner());
-    }
-
-    @Test
     void aTryDoesNotQueueAndEndsWithTheFirstAnswer() {
         CompletableFuture<Optional<LockLease>> stage =
                 locks.lock(NAME, AUTOMATIC).tryAcquireAsync().toCompletableFuture();
@@ -557,11 +425,11 @@ class AcquireAttemptTest extends Scripted {
     @DisplayName("A wait that is over leaves the store's queue")
     void aWaitThatIsOverLeavesTheQueue() {
         CompletableFuture<Optional<LockLease>> stage =
-                locks.lock(NAME, AUTOMATIC).tryAcquireAsync(millis(150)).toCompletableFuture();
+                locks.lock(NAME, AUTOMATIC).tryAcquireAsync(millis(40)).toCompletableFuture();
         Question asked = store.next("acquire");
         assertThat(asked.queue()).isTrue();
         asked.busy(5, LEASE);
-        after(millis(149));
+        after(millis(39));
         assertThat(stage).isNotDone();
         after(millis(1));
         assertThat(got(stage)).isEmpty();

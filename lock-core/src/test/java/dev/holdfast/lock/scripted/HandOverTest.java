@@ -111,32 +111,25 @@ class HandOverTest extends Scripted {
     @Test
     @DisplayName("The answer to a renewal by the previous holder also counts for its successor")
     void anAnswerToThePredecessorsRenewalCountsForItsSuccessor() {
-        LeaseOptions brief = AUTOMATIC.withDuration(millis(50));
-        CompletableFuture<LockLease> first = acquire(brief);
-        Question asked = store.next("acquire");
-        asked.busy(1, LEASE);
-        after(millis(10));
-        store.message(NAME, asked.owner(), 2);
-        CompletableFuture<LockLease> second = acquire(brief);
-        Question renewal = confirmation(got(first));
-        got(first).releaseAsync();
+        LockLease first = held(AUTOMATIC, 2);
+        CompletableFuture<LockLease> second = acquire(AUTOMATIC);
+        after(millis(5));
+        first.renewAsync();
+        Question renewal = store.next("renew");
+        first.releaseAsync();
         store.nothing();
         after(millis(2));
         renewal.is(true);
-        assertThat(got(second).remaining()).isEqualTo(certain(millis(50), millis(2)));
-        after(millis(4));
-        store.nothing();
+        assertThat(got(second).remaining()).isEqualTo(certain(LEASE, millis(2)));
     }
 
     @Test
     void aRenewalAnsweredAfterAYieldDoesNotCountForTheNextLease() {
-        CompletableFuture<LockLease> first = acquire(AUTOMATIC);
-        Question asked = store.next("acquire");
-        asked.busy(1, LEASE);
-        store.message(NAME, asked.owner(), 2);
-        Question renewal = confirmation(got(first));
+        LockLease first = held(AUTOMATIC, 2);
+        after(millis(10_005));
+        Question renewal = store.next("renew");
         CompletableFuture<LockLease> second = acquire(AUTOMATIC);
-        got(first).releaseAsync();
+        first.releaseAsync();
         store.next("yield").granted(3);
         renewal.is(false);
         assertThat(got(second).isHeld()).isTrue();
@@ -144,24 +137,16 @@ class HandOverTest extends Scripted {
     }
 
     @Test
-    @DisplayName(
-            "A holder that got a hand-over within a tenth of the claim is confirmed by the renewal that was due for the previous one")
-    void aHandedOverClaimIsConfirmed() {
-        CompletableFuture<LockLease> first = acquire(AUTOMATIC);
-        Question asked = store.next("acquire");
-        asked.busy(1, LEASE);
-        store.message(NAME, asked.owner(), 2);
-        CompletableFuture<LockLease> second = acquire(AUTOMATIC);
-        Duration tenth = got(first).remaining().dividedBy(10);
-        after(millis(7));
-        got(first).releaseAsync();
-        after(tenth.minus(millis(7)).minusNanos(1));
-        store.nothing();
-        after(Duration.ofNanos(1));
-        Question renewal = store.next("renew");
-        assertThat(renewal.owner()).isEqualTo(asked.owner());
-        renewal.is(true);
-        assertThat(got(second).remaining()).isEqualTo(certain(LEASE, Duration.ZERO));
+    void aRetainedLockWithLessThanHalfOfItsLeaseIsRequestedAnew() {
+        LeaseOptions retained = AUTOMATIC.withRetention(LEASE);
+        held(retained, 2).releaseAsync();
+        after(millis(15_000));
+        int before = store.all.size();
+        CompletableFuture<LockLease> next = acquire(retained);
+        assertThat(next).isNotDone();
+        assertThat(store.all.get(before).verb()).isEqualTo("yield");
+        store.all.get(before).granted(3);
+        assertThat(got(next).remaining()).isEqualTo(certain(LEASE, Duration.ZERO));
     }
 
     @Test
@@ -217,16 +202,17 @@ class HandOverTest extends Scripted {
     }
 
     @Test
-    void aMessageAfterAYieldCountsFromTheYield() {
+    void aGrantAfterAYieldIsConfirmedToo() {
         LockLease lease = held(AUTOMATIC, 5);
         CompletableFuture<LockLease> next = acquire(AUTOMATIC);
         after(TURN);
         lease.releaseAsync();
         Question yield = store.next("yield");
         yield.busy(6, LEASE);
-        after(millis(50));
         store.message(NAME, yield.next(), 7);
-        assertThat(got(next).remaining()).isEqualTo(certain(RESERVED, millis(50)));
+        assertThat(next).isNotDone();
+        store.next("acquire").granted(7);
+        assertThat(got(next).remaining()).isEqualTo(certain(LEASE, Duration.ZERO));
     }
 
     @Test

@@ -77,11 +77,11 @@ class MinimumHoldTest extends Scripted {
     @Test
     void locksThatCannotAllBeAcquiredAreNotKept() {
         CompletableFuture<Optional<MultiLease>> attempt =
-                both(KEPT).tryAcquireAsync(millis(200)).toCompletableFuture();
+                both(KEPT).tryAcquireAsync(millis(40)).toCompletableFuture();
         store.next("acquireAll").answer().complete(List.of());
         store.next("acquire").granted(5);
         store.next("acquire").busy(6, LEASE);
-        after(millis(200));
+        after(millis(40));
         assertThat(got(attempt)).isEmpty();
         assertThat(List.of(store.next("leave").name(), store.next("leave").name()))
                 .containsExactlyInAnyOrder("a", "b");
@@ -116,27 +116,6 @@ class MinimumHoldTest extends Scripted {
         after(LEASE);
         assertThat(isLost(lease, LossCause.EXPIRED)).isTrue();
         store.next("leave");
-        store.nothing();
-    }
-
-    @Test
-    void anAnswerAfterAReadersReleaseDoesNotCutItsMinimumHold() {
-        CompletableFuture<LockLease> asked =
-                readWriteLock(KEPT).readLock().acquireAsync().toCompletableFuture();
-        Question first = store.next("acquire");
-        first.busy(5, LEASE);
-        store.resumed();
-        Question second = store.next("acquire");
-        store.message(NAME, first.owner(), 7);
-        got(asked).releaseAsync();
-        store.next("leaveAfter").is(true);
-        after(millis(500));
-        // For permits and readers the store numbers each answer anew, so the client cannot know whether this is an
-        // older answer or a new grant.
-        second.granted(8);
-        Question again = store.next("leaveAfter");
-        assertThat(again.owner()).isEqualTo(first.owner());
-        assertThat(again.lease()).isEqualTo(MINIMUM.minusMillis(500));
         store.nothing();
     }
 

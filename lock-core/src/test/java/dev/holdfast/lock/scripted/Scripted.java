@@ -9,7 +9,6 @@ import dev.holdfast.lock.LockListener;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.Subject;
-import dev.holdfast.lock.scripted.ScriptedStore.Question;
 import dev.holdfast.lock.testing.Trampoline;
 import dev.holdfast.lock.testing.VirtualTime;
 import java.time.Duration;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 
 /** Base of tests with one client on a {@link ScriptedStore}, in virtual time and on one thread. */
@@ -26,11 +24,7 @@ import org.junit.jupiter.api.Timeout;
 abstract class Scripted {
 
     static final Duration LEASE = Duration.ofSeconds(30);
-    static final Duration CLAIM = Duration.ofMillis(30);
-
-    /** For how long a grant reserves the name for a waiter that came just now. */
-    static final Duration RESERVED = Duration.ofMillis(200);
-
+    static final Duration CLAIM = Duration.ofMillis(50);
     static final Duration PATIENCE = Duration.ofSeconds(5);
     static final String NAME = "invoice:42";
     static final LeaseOptions AUTOMATIC = LeaseOptions.defaults().withDuration(LEASE);
@@ -57,16 +51,6 @@ abstract class Scripted {
                 }
             })
             .build();
-
-    /** A new client claims names for longer, as it does not know yet how fast its store answers. */
-    @BeforeEach
-    final void getToKnowTheStore() {
-        for (int i = 0; i < 200; i++) {
-            locks.lock("other", AUTOMATIC).tryAcquireAsync();
-            store.next("acquire").busy(1, LEASE);
-        }
-        store.all.clear();
-    }
 
     @AfterEach
     final void forgetLeases() {
@@ -95,18 +79,6 @@ abstract class Scripted {
         CompletableFuture<LockLease> stage = acquire(options);
         store.next("acquire").granted(grant);
         return got(stage);
-    }
-
-    /**
-     * Returns the renewal that confirms an automatic lease which a message has just granted. It is sent when a tenth of
-     * the claim is over.
-     */
-    Question confirmation(LockLease lease) {
-        Duration tenth = lease.remaining().dividedBy(10);
-        after(tenth.minusNanos(1));
-        store.nothing();
-        after(Duration.ofNanos(1));
-        return store.next("renew");
     }
 
     static <T> T got(CompletionStage<T> stage) {

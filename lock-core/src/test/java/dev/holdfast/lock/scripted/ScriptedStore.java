@@ -38,11 +38,6 @@ final class ScriptedStore implements LeaseStore {
             answer.complete(new Reply.Busy(lastGrant, remaining));
         }
 
-        /** Busy, with the store's clock in microseconds. */
-        void busy(long lastGrant, Duration remaining, long micros) {
-            answer.complete(new Reply.Busy(lastGrant, remaining, micros));
-        }
-
         void notHolder() {
             answer.complete(new Reply.NotHolder());
         }
@@ -101,11 +96,7 @@ final class ScriptedStore implements LeaseStore {
     }
 
     void message(String name, OwnerId owner, long grant) {
-        message(name, owner, grant, Scripted.RESERVED);
-    }
-
-    void message(String name, OwnerId owner, long grant, Duration reserved) {
-        listener.granted(name, owner, grant, reserved);
+        listener.granted(name, owner, grant);
     }
 
     void isNext(String name, OwnerId owner, Duration claim) {
@@ -146,6 +137,11 @@ final class ScriptedStore implements LeaseStore {
         return renewals.stream()
                 .map(each -> renew(each.name(), each.next(), each.lease()))
                 .toList();
+    }
+
+    @Override
+    public boolean tellsHolders() {
+        return true;
     }
 
     @Override

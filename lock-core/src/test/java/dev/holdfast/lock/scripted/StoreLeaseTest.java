@@ -222,84 +222,54 @@ class StoreLeaseTest extends Scripted {
         assertThat(lease.isHeld()).isTrue();
     }
 
-    private CompletableFuture<LockLease> toldByAMessage(LeaseOptions options) {
-        CompletableFuture<LockLease> stage = acquire(options);
-        Question asked = store.next("acquire");
-        asked.busy(5, LEASE);
-        store.message(NAME, asked.owner(), 6);
-        return stage;
-    }
-
     @Test
-    @DisplayName("A hold that ends within a tenth of its claim costs no renewal")
-    void aShortHoldOfAClaimNeedsNoRenewal() {
-        LockLease lease = got(toldByAMessage(AUTOMATIC));
-        after(lease.remaining().dividedBy(10).minusNanos(1));
-        store.nothing();
-        lease.releaseAsync();
-        store.next("leave").is(true);
-        after(LEASE);
-        store.nothing();
-        assertThat(time.pending()).isZero();
-    }
-
-    @Test
-    @DisplayName("A claim is confirmed when a tenth of it is over, and then renewed every third of the lease")
-    void aClaimIsConfirmedWhenATenthIsOver() {
-        LockLease lease = got(toldByAMessage(AUTOMATIC));
-        confirmation(lease).is(true);
-        long confirmed = time.elapsedNanos();
-        assertThat(lease.remaining()).isEqualTo(certain(LEASE, Duration.ZERO));
+    void theFirstRenewalCountsFromTheRequest() {
+        CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
+        after(millis(8000));
+        store.next("acquire").granted(5);
         nextRenewal();
-        assertThat(Duration.ofNanos(time.elapsedNanos() - confirmed)).isBetween(millis(9000), millis(10_005));
+        assertThat(Duration.ofNanos(time.elapsedNanos())).isBetween(millis(9000), millis(10_005));
+        assertThat(got(stage).isHeld()).isTrue();
     }
 
     @Test
-    void aManualClaimIsConfirmedAtOnce() {
-        LockLease lease = got(toldByAMessage(MANUAL));
-        store.next("renew").is(true);
-        assertThat(lease.remaining()).isEqualTo(certain(LEASE, Duration.ZERO));
-        after(lease.remaining().minusNanos(1));
-        store.nothing();
-        assertThat(lease.isHeld()).isTrue();
-    }
-
-    @Test
-    @DisplayName("An unconfirmed claim is renewed every quarter of its length, and lost when it ends")
-    void anUnconfirmedClaimIsLostWhenItEnds() {
-        LockLease lease = got(toldByAMessage(AUTOMATIC));
-        confirmation(lease).unknown();
-        for (int i = 0; i < 3; i++) {
-            after(RESERVED.dividedBy(4).minusNanos(1));
-            store.nothing();
-            after(Duration.ofNanos(1));
-            Question renewal = store.next("renew");
-            if (i % 2 == 0) renewal.refused();
-        }
-        after(lease.remaining().minusNanos(1));
-        store.nothing();
-        assertThat(lease.isHeld()).isTrue();
-        after(Duration.ofNanos(1));
-        assertThat(isLost(lease, LossCause.EXPIRED)).isTrue();
-        store.next("leave").is(false);
-        after(LEASE);
-        store.nothing();
-    }
-
-    @Test
-    @DisplayName("The confirmation of a claim is repeated while the claim lasts, also for a manual lease")
-    void aClaimIsConfirmedAgainAndAgain() {
-        CompletableFuture<LockLease> stage = toldByAMessage(MANUAL);
-        store.next("renew").unknown();
-        for (int i = 0; i < 2; i++) {
-            after(RESERVED.dividedBy(4));
-            store.next("renew").refused();
-        }
-        after(RESERVED.dividedBy(4));
-        store.next("renew").is(true);
-        assertThat(got(stage).remaining()).isEqualTo(certain(LEASE, Duration.ZERO));
+    void aRenewalThatIsOvertakenByANewOwnerIdIsRepeated() {
+        store.replacesOwners = true;
+        LockLease lease = held(MANUAL, 5);
         after(millis(20_000));
+        CompletableFuture<Void> renewed = lease.renewAsync().toCompletableFuture();
+        Question overtaken = store.next("renew");
+        store.resumed();
+        store.next("renew").is(true);
+        overtaken.is(false);
+        assertThat(renewed).isNotDone();
+        store.next("renew").is(true);
+        got(renewed);
+        assertThat(lease.remaining()).isEqualTo(certain(LEASE, Duration.ZERO));
+    }
+
+    @Test
+    void theNewOwnerIdOfAManualLeaseIsRetriedWithoutExtendingIt() {
+        store.replacesOwners = true;
+        LockLease lease = held(MANUAL, 5);
+        store.resumed();
+        store.next("renew").unknown();
+        Question retry = nextRenewal();
+        assertThat(retry.lease()).isLessThanOrEqualTo(lease.remaining());
+        retry.is(true);
+        after(lease.remaining().minusNanos(1));
         store.nothing();
+    }
+
+    @Test
+    void formerOwnerIdsAreForgottenALeaseAfterTheirReplacement() {
+        store.replacesOwners = true;
+        LockLease lease = held(AUTOMATIC, 5);
+        store.resumed();
+        store.next("renew").is(true);
+        for (int i = 0; i < 4; i++) nextRenewal().is(true);
+        nextRenewal().is(false);
+        assertThat(isLost(lease, LossCause.REFUSED)).isTrue();
     }
 
     @Test

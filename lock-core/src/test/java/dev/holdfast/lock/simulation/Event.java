@@ -65,6 +65,7 @@ enum Event {
     ARRIVED_AFTER_RESET,
     MESSAGE_LOST,
     RESET,
+    SLOW_LINK,
     DEAFNESS,
     PAUSE,
     SUSPENSION,

@@ -8,6 +8,7 @@ import java.util.Random;
  */
 record FaultProfile(
         boolean calm,
+        boolean mild,
         int processes,
         int callers,
         int names,
@@ -31,11 +32,13 @@ record FaultProfile(
         double miscounts) {
 
     static FaultProfile of(Random random) {
+        if (random.nextInt(5) == 0) return mild(random);
         boolean calm = random.nextInt(6) == 0;
         int lease = new int[] {400, 1000, 1000, 2500, 6000}[random.nextInt(5)];
         boolean backward = random.nextBoolean();
         return new FaultProfile(
                 calm,
+                false,
                 2 + random.nextInt(3),
                 1 + random.nextInt(3),
                 1 + random.nextInt(2),
@@ -59,14 +62,33 @@ record FaultProfile(
                 calm || random.nextInt(3) > 0 ? 0 : random.nextDouble() * 0.6);
     }
 
+    /** The default lease, and only what a plain lock survives: slow links, reconnects, and pauses or silences of up to 5 s. */
+    private static FaultProfile mild(Random random) {
+        int lease = 30_000;
+        int processes = 2 + random.nextInt(3);
+        int callers = 1 + random.nextInt(3);
+        int resets = every(random, lease);
+        int deafness = every(random, lease);
+        int pauses = every(random, lease / 2);
+        return new FaultProfile(
+                false, true, processes, callers, 1, lease, true, 0, 0, 0, 0, resets, deafness, pauses, 0, 0, 0, 0, 0,
+                false, 0.01, 0, 0);
+    }
+
+    /** The length of a fault, in milliseconds: up to so many leases, unless the faults are mild. */
+    int length(Random random, int leases) {
+        return mild ? (int) (50 * Math.pow(100, random.nextDouble())) : random.nextInt(lease * leases);
+    }
+
     /**
      * The same profile for several servers. One of them loses its data more often, because the others keep theirs. If
      * clocks jump, none loses data: the grant numbers of a server that has lost them grow by its clock alone.
      */
     FaultProfile ofQuorum(Random random) {
-        int losses = calm || clockJumps > 0 || random.nextInt(3) == 0 ? 0 : lease * (1 + random.nextInt(6));
+        int losses = calm || mild || clockJumps > 0 || random.nextInt(3) == 0 ? 0 : lease * (1 + random.nextInt(6));
         return new FaultProfile(
                 calm,
+                mild,
                 processes,
                 callers,
                 names,

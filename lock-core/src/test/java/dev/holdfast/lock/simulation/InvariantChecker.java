@@ -80,14 +80,17 @@ final class InvariantChecker {
     SimulatedRequest asks(SimulatedProcess process, String caller, LockOperation operation, boolean waits) {
         RequestTarget target = operation.target;
         SimulatedRequest request = new SimulatedRequest(
-                process, caller, target, operation.lasting, waits, simulation.time.elapsedNanos(), requests++);
+                process, caller, target, operation.options, waits, simulation.time.elapsedNanos(), requests++);
         if (waits) for (String name : target.names()) state(name).waiting.add(request);
         simulation.log(process, caller, " asks for ", target);
         return request;
     }
 
     void gone(SimulatedRequest request) {
-        for (String name : request.target.names()) state(name).waiting.remove(request);
+        for (String name : request.target.names()) {
+            state(name).waiting.remove(request);
+            simulation.plainLock.leaves(request.process, name);
+        }
     }
 
     void refused(SimulatedRequest request, Throwable failure) {
@@ -119,6 +122,7 @@ final class InvariantChecker {
         }
         gone(request);
         simulation.log(request.process, request.caller, " enters ", request.target, " with ", lease);
+        simulation.plainLock.enters(request);
         check();
     }
 
@@ -216,7 +220,7 @@ final class InvariantChecker {
         request.released = true;
         long now = simulation.time.elapsedNanos();
         SimulatedRequest next = new SimulatedRequest(
-                request.process, request.caller, request.target.turned(), request.lasting, false, now, requests++);
+                request.process, request.caller, request.target.turned(), request.options, false, now, requests++);
         begins(next, lease);
         return next;
     }
@@ -230,7 +234,7 @@ final class InvariantChecker {
         if (cause == null && request.target.kind() == Kind.WRITE) simulation.fail(request + " has not become a reader");
         if (cause != null && !Caller.isExpected(cause)) simulation.fail(request + " failed to turn with " + cause);
         if (cause == null || cause instanceof BackendUnavailableException) return !request.released;
-        if (simulation.faults.calm() && request.lasting && !request.released)
+        if (simulation.faults.calm() && request.lasting() && !request.released)
             simulation.fail(request + " is lost on its way although nothing went wrong: " + cause);
         if (request.lease.isHeld()) simulation.fail(request + " is held although its turn failed with " + cause);
         request.givenUpTurning = true;
@@ -355,8 +359,9 @@ final class InvariantChecker {
             if (believers.contains(request)) request.notHeldSince = -1;
             else checkLossIsTold(request);
         }
-        String conflict = fencingOnly() ? null : state.conflict();
-        if (conflict != null) simulation.fail(conflict);
+        if (!fencingOnly() && state.conflict(believers))
+            simulation.fail(believers + " all believe that they hold " + state.name);
+        simulation.plainLock.check(state);
         if (believers.size() > 1) simulation.eventCounts.count(Event.HELD_TOGETHER);
         if (state.holdsAllPermits()) simulation.eventCounts.count(Event.ALL_PERMITS);
     }
@@ -378,7 +383,7 @@ final class InvariantChecker {
         if (request.notHeldSince < 0) {
             request.notHeldSince = now;
             simulation.eventCounts.count(Event.LOSS);
-            if (simulation.faults.calm() && request.lasting)
+            if (simulation.faults.calm() && request.lasting())
                 simulation.fail(request + " is lost although nothing went wrong");
             if (request.target.isSeveral() && request.target.names().stream().anyMatch(request::believes))
                 simulation.eventCounts.count(Event.HALF_LOST);

@@ -21,8 +21,7 @@ final class LockOperation {
 
     final RequestTarget target;
 
-    /** Whether it is held until it is released, if nothing goes wrong. */
-    final boolean lasting;
+    final LeaseOptions options;
 
     private final Supplier<CompletableFuture<Lease>> acquire;
     private final Supplier<CompletableFuture<Lease>> attempt;
@@ -37,8 +36,7 @@ final class LockOperation {
             Function<Duration, CompletionStage<Optional<L>>> attemptFor,
             DistributedReadWriteLock sides) {
         this.target = target;
-        this.lasting = options.renewal() == LeaseOptions.Renewal.AUTOMATIC
-                && options.maximumHold().isEmpty();
+        this.options = options;
         this.acquire = () -> plain(acquire.get(), lease -> lease);
         this.attempt = () -> plain(attempt.get(), lease -> lease.orElse(null));
         this.attemptFor = wait -> plain(attemptFor.apply(wait), lease -> lease.orElse(null));

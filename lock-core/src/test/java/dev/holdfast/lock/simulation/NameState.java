@@ -82,14 +82,12 @@ final class NameState {
         return !believers.isEmpty();
     }
 
-    /** Why these holders must not hold the name together; null if they may. */
-    String conflict() {
-        if (believers.size() < 2) return null;
-        if (believers.get(0).target.kind() == Kind.SEMAPHORE)
-            return used() > most ? believers + " believe that they hold more than " + most + " permits" : null;
-        for (SimulatedRequest request : believers)
-            if (request.target.kind().isExclusive()) return believers + " all believe that they hold " + name;
-        return null;
+    /** Whether these callers must not hold the name together. */
+    boolean conflict(List<SimulatedRequest> holders) {
+        if (holders.size() < 2) return false;
+        if (holders.get(0).target.kind() == Kind.SEMAPHORE)
+            return holders.stream().mapToInt(holder -> holder.target.weight()).sum() > most;
+        return holders.stream().anyMatch(holder -> holder.target.kind().isExclusive());
     }
 
     /** Whether this many permits may be granted beside those that are believed to be held. */

@@ -55,7 +55,8 @@ final class SimulatedNetwork implements LeaseStore {
         this.simulation = simulation;
         this.process = process;
         this.server = server;
-        this.timeout = simulation.millis(200 + simulation.random.nextInt(simulation.faults.lease()));
+        this.timeout = simulation.millis(
+                simulation.faults.mild() ? 2000 : 200 + simulation.random.nextInt(simulation.faults.lease()));
     }
 
     // ---- faults
@@ -63,10 +64,15 @@ final class SimulatedNetwork implements LeaseStore {
     /** Breaks the command connection. Commands in flight may still arrive, but are never answered. */
     void reset(long forMillis) {
         simulation.eventCounts.count(Event.RESET);
+        simulation.plainLock.outage(process, forMillis);
+        if (!simulation.faults.mild()) simulation.plainLock.commandLost(process);
         connection++;
         down = true;
         List.copyOf(open).forEach(reply -> process.deliver(() -> reply.completeExceptionally(unknown())));
-        simulation.after(forMillis, () -> down = false);
+        simulation.after(forMillis, () -> {
+            down = false;
+            if (simulation.faults.mild() && !process.isDead()) process.deliver(listener::resumed);
+        });
     }
 
     /** Breaks the message connection. With {@code noticed} the server knows that the client is not subscribed. */
@@ -313,6 +319,7 @@ final class SimulatedNetwork implements LeaseStore {
         if (process.isDead()) return reply;
         if (down || chance(simulation.faults.lost() / 8)) {
             simulation.log(process, what, " refused");
+            if (!down) simulation.plainLock.commandLost(process);
             reply.completeExceptionally(BackendUnavailableException.transientFailure("not connected", null));
             return reply;
         }
@@ -355,6 +362,7 @@ final class SimulatedNetwork implements LeaseStore {
 
     private void lost(Event event, Object... what) {
         simulation.eventCounts.count(event);
+        if (event == Event.COMMAND_LOST || event == Event.REPLY_LOST) simulation.plainLock.commandLost(process);
         simulation.log(process, what);
     }
 
@@ -403,11 +411,7 @@ final class SimulatedNetwork implements LeaseStore {
 
         @Override
         public void granted(String name, OwnerId owner, long grant) {
-            granted(name, owner, grant, owner.claim());
-        }
-
-        @Override
-        public void granted(String name, OwnerId owner, long grant, Duration reserved) {
+            simulation.plainLock.granted(process, name);
             simulation.checker.granted(name, owner, grant);
             simulation.eventCounts.count(Event.QUEUED_GRANT);
             if (deaf || chance(simulation.faults.lost())) {
@@ -417,9 +421,9 @@ final class SimulatedNetwork implements LeaseStore {
             double late = chance(simulation.faults.slowMessages())
                     ? simulation.random.nextDouble() * simulation.faults.lease() * 3
                     : 0;
-            lastMessage = at(lastMessage, late, () -> hear(name, owner, grant, reserved));
+            lastMessage = at(lastMessage, late, () -> hear(name, owner, grant));
             if (chance(simulation.faults.repeated()))
-                simulation.after(late + delay() * 3, () -> hear(name, owner, grant, reserved));
+                simulation.after(late + delay() * 3, () -> hear(name, owner, grant));
         }
 
         @Override
@@ -452,10 +456,10 @@ final class SimulatedNetwork implements LeaseStore {
         }
     }
 
-    private void hear(String name, OwnerId owner, long grant, Duration reserved) {
+    private void hear(String name, OwnerId owner, long grant) {
         process.deliver(() -> {
             simulation.log(process, "hears that ", owner, " was granted ", name, " under ", grant);
-            listener.granted(name, owner, grant, reserved);
+            listener.granted(name, owner, grant);
         });
     }
 
@@ -476,8 +480,11 @@ final class SimulatedNetwork implements LeaseStore {
 
     /** In milliseconds. */
     private double delay() {
-        if (chance(simulation.faults.slow())) return simulation.random.nextDouble() * simulation.faults.lease() * 1.2;
-        return -Math.log(1 - simulation.random.nextDouble()) * 2;
+        if (!chance(simulation.faults.slow()))
+            return process.latency - Math.log(1 - simulation.random.nextDouble()) * 2;
+        double slow = simulation.random.nextDouble() * simulation.faults.lease() * 1.2;
+        simulation.plainLock.outage(process, slow);
+        return slow;
     }
 
     private boolean chance(double probability) {

@@ -18,6 +18,7 @@ final class SimulatedProcess {
     final Locks locks;
     final List<Actor> actors = new ArrayList<>();
     private final Simulation simulation;
+    int latency;
     private boolean dead;
     private boolean asleep;
     private long troubledUntil;
@@ -89,10 +90,18 @@ final class SimulatedProcess {
         if (dead || clock.isStalled()) return;
         simulation.log(this, suspended ? "is suspended" : "stands still");
         simulation.eventCounts.count(suspended ? Event.SUSPENSION : Event.PAUSE);
+        simulation.plainLock.outage(this, forMillis);
         asleep = suspended;
         if (suspended) clock.suspend();
         else clock.stall();
         simulation.after(forMillis, this::resume);
+    }
+
+    /** From now on everything between this process and its servers takes so much longer, each way. */
+    void changeLatency(int millis) {
+        simulation.log(this, "has a latency of ", millis, " ms");
+        simulation.eventCounts.count(Event.SLOW_LINK);
+        latency = millis;
     }
 
     /** Whether it is suspended, so that it can believe nothing. */

@@ -1,9 +1,11 @@
 package dev.holdfast.lock.simulation;
 
 import dev.holdfast.lock.Lease;
+import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.MultiLease;
+import dev.holdfast.lock.spi.Kind;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
@@ -14,15 +16,19 @@ final class SimulatedRequest {
     final String caller;
     final RequestTarget target;
 
-    /** Whether its lease does not end by itself. */
-    final boolean lasting;
-
+    final LeaseOptions options;
     final boolean waits;
     final long asked;
     final long number;
     Lease lease;
     CompletableFuture<LossCause> lost;
     boolean released;
+
+    /** When the call returned. */
+    long entered;
+
+    /** Whether a plain lock could have lost this hold. */
+    boolean excused;
 
     /** Whether an upgrade or downgrade is in progress. */
     boolean turning;
@@ -37,17 +43,28 @@ final class SimulatedRequest {
             SimulatedProcess process,
             String caller,
             RequestTarget target,
-            boolean lasting,
+            LeaseOptions options,
             boolean waits,
             long asked,
             long number) {
         this.process = process;
         this.caller = caller;
         this.target = target;
-        this.lasting = lasting;
+        this.options = options;
         this.waits = waits;
         this.asked = asked;
         this.number = number;
+    }
+
+    /** Whether its lease does not end by itself. */
+    boolean lasting() {
+        return options.renewal() == LeaseOptions.Renewal.AUTOMATIC
+                && options.maximumHold().isEmpty();
+    }
+
+    /** Whether the caller has stopped writing, and waits for its downgrade. */
+    boolean isGivingUpWriting() {
+        return turning && target.kind() == Kind.WRITE;
     }
 
     /** Whether the caller can believe that it holds this name. */

@@ -56,6 +56,7 @@ final class Simulation {
     final SimulatedServer server;
 
     final InvariantChecker checker;
+    final PlainLockRule plainLock = new PlainLockRule(this);
     final ElectionChecker elections;
     final EventCounts eventCounts = new EventCounts();
     final List<SimulatedProcess> processes = new ArrayList<>();
@@ -243,11 +244,12 @@ final class Simulation {
     // ---- faults
 
     private void startFaults() {
-        every(faults.resets(), () -> anybody().network().reset(random.nextInt(faults.lease())));
+        every(faults.resets(), () -> anybody().network().reset(faults.length(random, 1)));
+        every(faults.deafness(), () -> anybody().network().deafen(random.nextBoolean(), faults.length(random, 1)));
+        every(faults.pauses(), () -> anybody().pause(faults.length(random, 3), false));
         every(
-                faults.deafness(),
-                () -> anybody().network().deafen(random.nextBoolean(), random.nextInt(faults.lease())));
-        every(faults.pauses(), () -> anybody().pause(random.nextInt(faults.lease() * 3), false));
+                faults.mild() ? faults.lease() * 2 : 0,
+                () -> anybody().changeLatency(random.nextInt(3) * random.nextInt(100)));
         every(faults.suspensions(), () -> anybody().pause(SHORTEST_SLEEP + random.nextInt(faults.lease() * 3), true));
         every(faults.kills(), this::killAndRestart);
         every(
@@ -342,6 +344,12 @@ final class Simulation {
     /** How long a name may be free while a healthy process waits for it. */
     long longestStall() {
         return 4 * longestLease() + millis(faults.calm() ? 0 : 10_000);
+    }
+
+    /** Whether a server may have lost a lease that is still running: with its data, or because its clock jumped. */
+    boolean mayHaveLostLeases() {
+        boolean memberFault = servers.size() > 1 && lastServerFault > 0;
+        return checker.fencingOnly() || (memberFault && time.elapsedNanos() - lastServerFault <= 2 * longestLease());
     }
 
     /** Whether callers change the sizes of semaphores. */

@@ -107,6 +107,11 @@ public final class FaultyStore implements LeaseStore {
         for (Runnable next = held.poll(); next != null; next = held.poll()) next.run();
     }
 
+    /** As {@link #letGo()}, but the calls that follow from these stay held. */
+    public void letGoOnce() {
+        for (int left = held.size(); left > 0; left--) held.remove().run();
+    }
+
     /** Whether messages are lost from now on. */
     public void deaf(boolean deaf) {
         this.deaf = deaf;
@@ -361,12 +366,7 @@ public final class FaultyStore implements LeaseStore {
         Subscription subscription = store.subscribe(client, new GrantListener() {
             @Override
             public void granted(String name, OwnerId owner, long grant) {
-                granted(name, owner, grant, owner.claim());
-            }
-
-            @Override
-            public void granted(String name, OwnerId owner, long grant, Duration reserved) {
-                deliver(() -> listener.granted(name, owner, grant, reserved));
+                deliver(() -> listener.granted(name, owner, grant));
             }
 
             @Override

@@ -3,6 +3,7 @@ package dev.holdfast.lock.threads;
 import dev.holdfast.lock.DistributedLock;
 import dev.holdfast.lock.DistributedReadWriteLock;
 import dev.holdfast.lock.DistributedSemaphore;
+import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.PermitLease;
 import dev.holdfast.lock.interleaving.Interleaved;
@@ -71,7 +72,16 @@ class ShareThreadsTest {
             server.hold(readAgain, 0.1);
             readAgain.close();
         };
-        Schedule.together(converts, converts, holds(server, lock.writeLock(), 1));
+        Schedule.Task tries = () -> {
+            try {
+                converts.run();
+            } catch (LeaseLostException e) {
+                // A schedule may pause a thread for longer than its lease.
+                if (server.time.elapsedNanos()
+                        < lock.writeLock().options().duration().toNanos() / 2) throw e;
+            }
+        };
+        Schedule.together(tries, tries, holds(server, lock.writeLock(), 1));
         server.assertIdle();
     }
 }

@@ -10,8 +10,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message on a client's channel: a grant, {@code OWNER GRANT KEY}, with a {@code +} before the number if it reserves the
- * name for 200 ms, and not for the owner's claim, which is shorter; the news that an owner is next, behind a grant that
+ * A message on a client's channel: a grant, {@code OWNER GRANT KEY}, where earlier releases may write a {@code +} before
+ * the number; the news that an owner is next, behind a grant that
  * is not confirmed yet, {@code next OWNER CLAIM KEY}; a revocation, {@code revoked OWNER BY KEY}; the news that another
  * owner wants what this one may only retain, {@code wanted OWNER BY WAITS KEY}; the answer that it is in use, {@code used
  * OWNER 0 KEY}; or a message from another client, {@code say TEXT}. Only the key and the text may contain spaces. Older releases ignore what they do not
@@ -26,8 +26,6 @@ record ClientMessage(String name, OwnerId owner, long number) {
     private static final String IN_USE = "used ";
 
     private static final System.Logger LOG = AsyncLog.of("dev.holdfast.lock.redis");
-
-    private static final Duration LONGER = Duration.ofMillis(200);
 
     /** No claim is longer than that. */
     private static final long LONGEST_CLAIM = 60_000;
@@ -61,12 +59,8 @@ record ClientMessage(String name, OwnerId owner, long number) {
             if (parsed != null) listener.isNext(parsed.name, parsed.owner, Duration.ofMillis(parsed.claim()));
         } else {
             ClientMessage parsed = parse(message);
-            if (parsed != null) listener.granted(parsed.name, parsed.owner, parsed.number, parsed.reserved(message));
+            if (parsed != null) listener.granted(parsed.name, parsed.owner, parsed.number);
         }
-    }
-
-    private Duration reserved(String message) {
-        return message.charAt(message.indexOf(' ') + 1) == '+' ? LONGER : owner.claim();
     }
 
     private long claim() {

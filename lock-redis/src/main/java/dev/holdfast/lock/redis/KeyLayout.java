@@ -94,11 +94,6 @@ enum KeyLayout {
         return keys(name, suffixes.size() - 2);
     }
 
-    /** The first of these. */
-    List<String> holdersKey(String name) {
-        return List.of(Keys.of(name, suffixes.get(0)));
-    }
-
     private List<String> keys(String name, int count) {
         String[] keys = new String[count];
         Arrays.setAll(keys, i -> Keys.of(name, suffixes.get(i)));

@@ -58,29 +58,19 @@ final class LockBatches {
 
     /** @return a stage for each operation, in the same order */
     static List<CompletionStage<Boolean>> renew(RedisLeaseStore store, boolean bySlot, List<Renewal> renewals) {
-        LockBatches renewing = renewing(store, LockScripts.RENEW_ALL, KeyLayout.LOCK::heldKeys, bySlot);
-        LockBatches again = renewing(store, LockScripts.RENEW_AGAIN, KeyLayout.LOCK::holdersKey, bySlot);
+        LockBatches renewing = new LockBatches(
+                store,
+                LockScripts.RENEW_ALL,
+                KeyLayout.LOCK::heldKeys,
+                operation -> store.renew(operation.name(), operation.owner(), operation.lease()),
+                bySlot);
         LockBatches replacing =
                 new LockBatches(store, LockScripts.REPLACE, KeyLayout.LOCK::heldKeys, store::replace, bySlot);
         List<CompletionStage<Boolean>> answers = new ArrayList<>(renewals.size());
-        for (Renewal renewal : renewals) {
-            LockBatches batches = renewal.replacesOwner() ? replacing : renewal.repeats() ? again : renewing;
-            answers.add(batches.add(renewal));
-        }
-        again.send();
+        for (Renewal renewal : renewals) answers.add((renewal.replacesOwner() ? replacing : renewing).add(renewal));
         renewing.send();
         replacing.send();
         return answers;
-    }
-
-    private static LockBatches renewing(
-            RedisLeaseStore store, Script script, Function<String, List<String>> keys, boolean bySlot) {
-        return new LockBatches(
-                store,
-                script,
-                keys,
-                operation -> store.renew(operation.name(), operation.owner(), operation.lease()),
-                bySlot);
     }
 
     /** @return a stage for each operation, in the same order */
@@ -152,20 +142,8 @@ final class LockBatches {
             else
                 store.run(script, keys(), args()).whenComplete((reply, failure) -> {
                     if (failure != null) for (int i = 0; i < answers.size(); i++) fail(i, Futures.cause(failure));
-                    else if (script == LockScripts.RENEW_AGAIN) renewedAgain(RedisLeaseStore.isYes(reply));
                     else complete(reply.get(0).replace(";", ""));
                 });
-        }
-
-        /** @param all whether {@code lock_renew_again.lua} has renewed all; else each is renewed in full, and has its own answer */
-        private void renewedAgain(boolean all) {
-            if (all) {
-                for (CompletableFuture<Boolean> answer : answers) answer.complete(true);
-                return;
-            }
-            LockBatches renewing = renewing(store, LockScripts.RENEW_ALL, KeyLayout.LOCK::heldKeys, bySlot);
-            for (int i = 0; i < answers.size(); i++) Futures.forward(renewing.add(operations.get(i)), answers.get(i));
-            renewing.send();
         }
 
         private List<String> keys() {

@@ -11,7 +11,6 @@ final class LockScripts {
     static final Script EACH = load("lock_each.lua");
     static final Script RENEW = upkeep(load("lock_renew.lua")).asRenewal();
     static final Script RENEW_ALL = upkeep(load("lock_renew_all.lua")).asRenewal();
-    static final Script RENEW_AGAIN = upkeep(load("lock_renew_again.lua")).asRenewal();
     static final Script REPLACE = upkeep(load("lock_replace.lua")).asRenewal();
     static final Script KEEP = upkeep(load("lock_keep.lua"));
     static final Script RAISE = load("lock_raise.lua");

@@ -130,13 +130,16 @@ public final class RedisGuard {
         long token = lease.fencingToken();
         if (!lease.isHeld()) return CompletableFuture.failedFuture(new StaleTokenException(name, token, token));
         long grant = token / TOKENS_PER_GRANT;
+        String proof = proof(lease, grant);
         return scripts.run(
                         commands.behind(BATCH, SCRIPT),
                         commands.keys(Keys.of(name, "lock"), Keys.of(name, "fence")),
-                        List.of(proof(lease, grant), commands.text()))
-                .thenApply(answer -> {
-                    if (answer.get(0).equals("0")) throw stale(name, token, grant, Long.parseLong(answer.get(1)));
-                    return commands.read(answer);
+                        List.of(proof, commands.text()))
+                .thenCompose(answer -> {
+                    if (!answer.get(0).equals("0")) return CompletableFuture.completedFuture(commands.read(answer));
+                    // Nothing was executed, and a new owner id may have overtaken the request.
+                    if (!proof.equals(proof(lease, grant))) return send(lease, commands);
+                    throw stale(name, token, grant, Long.parseLong(answer.get(1)));
                 });
     }
 

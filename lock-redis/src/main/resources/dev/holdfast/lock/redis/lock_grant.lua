@@ -9,8 +9,7 @@
 -- returns  nothing; defines join, quit, clock_now, tell_next, grant_head
 --
 -- An owner id is CLIENT:NUMBER:CLAIM. The claim, in ms, is how long a grant made by somebody else reserves the
--- lock until its owner confirms it. Who came in the last 200 ms has it for as long, and is told so by a + before the number:
--- where a lock changes hands quickly, its holder uses it before it confirms the grant.
+-- lock until its owner confirms it.
 
 -- A place behind everybody, but for those who came while it waited already, for so many microseconds; kept over repeats. While the
 -- clock is behind the last of the queue, since it was set back, nobody knows who came when: then the place is the last one.
@@ -42,10 +41,10 @@ local function clock_now()
 end
 
 -- Tells the next in the queue for how long an unconfirmed grant reserves the lock. If the process that it was made to stands
--- still, nobody reports the end. Who came in the last 200 ms asks in time without that, so a quick queue costs no messages.
+-- still, nobody reports the end. Who came in the last 50 ms asks in time without that, so a quick queue costs no messages.
 local function tell_next(lock, queue, claim, grant)
   local next = redis.call('ZRANGE', queue, '0', '0', 'WITHSCORES')
-  if next[1] and grant - next[2] > 200000 then
+  if next[1] and grant - next[2] > 50000 then
     send(string.match(lock, '^[^{]*') .. 'client:' .. string.match(next[1], '^[^:]*'), 'next ' .. next[1] .. ' ' .. claim .. ' ' .. lock)
   end
 end
@@ -62,7 +61,7 @@ local function grant_head(me, lease, at, asked)
   local channels = string.match(lock, '^[^{]*') .. 'client:'
   local clock
   for _ = 1, 100 do
-    local head, since = unpack(redis.call('ZPOPMIN', queue))
+    local head = redis.call('ZPOPMIN', queue)[1]
     if not head then break end
     local client, claim = string.match(head, '^([^:]*):%d+:(%d+)$')
     local silent = false
@@ -77,12 +76,9 @@ local function grant_head(me, lease, at, asked)
       return me, grant
     end
     if client and not silent and (asked or not is_gone(channels, client)) then
-      local grant, sign = mint(at), ' '
-      if grant - since < 200000 and tonumber(claim) < 200 then
-        claim, sign = '200', ' +'
-      end
+      local grant = mint(at)
       redis.call('SET', lock, head, 'PX', claim)
-      send(channels .. client, head .. sign .. grant .. ' ' .. lock)
+      send(channels .. client, head .. ' ' .. grant .. ' ' .. lock)
       tell_next(lock, queue, claim, grant)
       return head, grant
     end

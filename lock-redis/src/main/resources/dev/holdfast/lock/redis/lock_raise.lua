@@ -12,7 +12,7 @@
 -- The holder uses a number that another server of a quorum drew, or a block of them for a lock that it retains.
 -- One script, because the number belongs to the holder, and must not be written for whoever came between. Never lowers the
 -- fence, so repeats do no harm, also late ones. Numbers are compared as text, see lock_mint.lua. The fence lives no longer by
--- that: it must not be younger than the lease, see lock_renew_again.lua. One that was lost
+-- that: it must not be younger than the lease, see lock_extend.lua. One that was lost
 -- is written as if it were an hour old.
 
 if redis.call('GET', KEYS[1]) ~= ARGV[1] then

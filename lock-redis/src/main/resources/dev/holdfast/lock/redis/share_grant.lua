@@ -76,10 +76,10 @@ end
 -- Grants to the first of the queue for as long as it fits, and tells each, on the channel holdfast:client:CLIENT. An owner is
 -- passed over if its client has gone, if it has not asked for long, or if it can never fit: also while it does not fit yet, or it
 -- would keep out whoever fits behind it for as long as the others hold. Whoever is told has its place for its claim, whatever
--- PUBLISH counts: it may hear of the grant in a way that this server does not see. Who came just now has it for 200 ms, as in
--- lock_grant.lua. me needs no message and no claim, it gets the answer and the full lease. At most 100 at a time; the next
+-- PUBLISH counts: it may hear of the grant in a way that this server does not see.
+-- me needs no message and no claim, it gets the answer and the full lease. At most 100 at a time; the next
 -- request goes on. The first that does not fit is told for how long the grants before it reserve the name: if a process that they
--- were made to stands still, nobody reports the end; not if it came in the last 200 ms, since it asks in time anyway. Returns the
+-- were made to stands still, nobody reports the end; not if it came in the last 50 ms, since it asks in time anyway. Returns the
 -- grant of me, if it got one. A message that is not allowed (pcall) undoes nothing: its reader polls.
 local function grant_queue(me, lease)
   local mine, unconfirmed
@@ -91,19 +91,15 @@ local function grant_queue(me, lease)
         or (head ~= me and (is_quiet(head, claim, since) or (counts and is_gone(channels, client)))) then
       quit(head)
     elseif not admits(head) then
-      if unconfirmed and head ~= me and now - since > 200000 then
+      if unconfirmed and head ~= me and now - since > 50000 then
         send(channels .. client, 'next ' .. head .. ' ' .. unconfirmed .. ' ' .. KEYS[1])
       end
       break
     elseif head == me then
       mine = grant_to(me, lease)
     else
-      local sign = ' '
-      if now - since < 200000 and tonumber(claim) < 200 then
-        claim, sign = '200', ' +'
-      end
       local grant = grant_to(head, claim)
-      send(channels .. client, head .. sign .. grant .. ' ' .. KEYS[1])
+      send(channels .. client, head .. ' ' .. grant .. ' ' .. KEYS[1])
       unconfirmed = math.min(unconfirmed or claim, claim)
     end
   end

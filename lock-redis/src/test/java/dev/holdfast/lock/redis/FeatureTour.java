@@ -80,8 +80,6 @@ final class FeatureTour {
                 .hasSize(1);
         Renewal renewal = new Renewal("one", owners.get(0), LEASE);
         assertThat(join(store.renewAll(List.of(renewal, renewal)).get(1))).isTrue();
-        Renewal repeated = new Renewal("one", owners.get(0), LEASE.plusSeconds(9), owners.get(0), true);
-        assertThat(join(store.renewAll(List.of(repeated, repeated)).get(1))).isTrue();
         Leave leave = new Leave("one", owners.get(0));
         assertThat(join(store.leaveAll(List.of(leave, leave)).get(0))).isTrue();
     }

@@ -23,6 +23,12 @@ class GrantMessageTest {
     }
 
     @Test
+    void theGrantOfAnEarlierReleaseMayHaveAPlusSign() {
+        ClientMessage.deliver("a:1:30 +17 holdfast:{the job}:lock", listener(() -> {}));
+        assertThat(received).containsExactly("the job a:1:30 17");
+    }
+
+    @Test
     void theNextInTheQueueHearsForHowLongTheNameIsReserved() {
         ClientMessage.deliver("next a:1:3000 200 holdfast:{the job}:lock", listener(() -> {}));
         ClientMessage.deliver("next a:1:3000 " + Long.MAX_VALUE + " holdfast:{the job}:lock", listener(() -> {}));

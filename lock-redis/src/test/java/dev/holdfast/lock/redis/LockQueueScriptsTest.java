@@ -3,7 +3,6 @@ package dev.holdfast.lock.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
-import dev.holdfast.lock.spi.GrantListener;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.Mode;
 import dev.holdfast.lock.spi.OwnerId;
@@ -121,33 +120,13 @@ class LockQueueScriptsTest extends ScriptsOnServer {
 
     @ParameterizedTest
     @MethodSource("exclusiveModes")
-    void whoCameJustNowHasTheNameForLongerThanItsClaim(Mode mode) throws InterruptedException {
-        Duration claim = Duration.ofMillis(30);
+    void aWaiterThatHasJustQueuedGetsNoMoreThanItsClaim(Mode mode) {
         OwnerId holder = new OwnerId("a", 1, CLAIM, mode);
-        OwnerId waiter = new OwnerId("b", 1, claim, mode);
-        BlockingQueue<Duration> reserved = new LinkedBlockingQueue<>();
-        GrantListener listener = new GrantListener() {
-            @Override
-            public void granted(String name, OwnerId owner, long grant) {}
-
-            @Override
-            public void granted(String name, OwnerId owner, long grant, Duration time) {
-                reserved.add(time);
-            }
-
-            @Override
-            public void resumed() {}
-        };
-        try (Subscription subscribed = store.subscribe("b", listener)) {
-            for (Duration waited : List.of(Duration.ZERO, Duration.ofSeconds(2))) {
-                acquire(holder);
-                join(store.acquire(NAME, waiter, LEASE, waited));
-                leave(holder);
-                assertThat(reserved.poll(5, TimeUnit.SECONDS))
-                        .isEqualTo(waited.isZero() ? Duration.ofMillis(200) : claim);
-                leave(waiter);
-            }
-        }
+        acquire(holder);
+        acquire(new OwnerId("b", 1, Duration.ofMillis(50), mode));
+        leave(holder);
+        assertThat(join(store.inspector().inspect(mode.kind(), NAME)).holders())
+                .allMatch(granted -> granted.remaining().toMillis() <= 51);
     }
 
     static List<Mode> exclusiveModes() {

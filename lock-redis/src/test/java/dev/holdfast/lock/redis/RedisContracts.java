@@ -6,6 +6,7 @@ import dev.holdfast.lock.contract.DeadWaiterContract;
 import dev.holdfast.lock.contract.DeadlockContract;
 import dev.holdfast.lock.contract.FencingContract;
 import dev.holdfast.lock.contract.ForceReleaseContract;
+import dev.holdfast.lock.contract.FullLeaseContract;
 import dev.holdfast.lock.contract.InspectionContract;
 import dev.holdfast.lock.contract.JavaLockContract;
 import dev.holdfast.lock.contract.JavaReadWriteLockContract;
@@ -97,6 +98,8 @@ class RedisContracts {
     static class LockCancellation extends LockCancellationContract implements OnRedis {}
 
     static class LockFairness extends LockFairnessContract implements OnRedis {}
+
+    static class FullLease extends FullLeaseContract implements OnRedis {}
 
     static class LockListener extends LockListenerContract implements OnRedis {}
 

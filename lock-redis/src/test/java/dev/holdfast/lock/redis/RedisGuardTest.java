@@ -2,12 +2,14 @@ package dev.holdfast.lock.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.holdfast.lock.DistributedLock;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.fence.StaleTokenException;
+import dev.holdfast.lock.testing.FaultyStore;
 import dev.holdfast.lock.testing.ForwardingLease;
 import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.Script;
@@ -129,6 +131,20 @@ class RedisGuardTest {
         assertThat(next.fencingToken()).isGreaterThan(lease.fencingToken());
         assertThatThrownBy(() -> guard.run(lease, ADD)).isInstanceOf(StaleTokenException.class);
         assertThat(guard.run(next, ADD)).containsExactly(List.of("2"));
+    }
+
+    @Test
+    void theHolderOfARetainedLockIsAdmittedWhileItGetsANewOwnerId() throws InterruptedException {
+        FaultyStore wire = new FaultyStore(RedisLeaseStore.over(transport));
+        try (Locks reconnecting = Locks.on(wire)) {
+            LeaseOptions retained = LeaseOptions.defaults().withRetention(Duration.ofMinutes(1));
+            LockLease lease = reconnecting.lock(NAME, retained).acquire();
+            String before = server.command("GET", Keys.of(NAME, "lock"));
+            wire.fault(FaultyStore.Verb.RENEW, FaultyStore.Fault.DONE_IN_SILENCE);
+            wire.resumed();
+            await().until(() -> !before.equals(server.command("GET", Keys.of(NAME, "lock"))));
+            assertThat(guard.run(lease, ADD)).containsExactly(List.of("1"));
+        }
     }
 
     @Test

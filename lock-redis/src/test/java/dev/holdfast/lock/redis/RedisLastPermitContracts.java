@@ -1,6 +1,7 @@
 package dev.holdfast.lock.redis;
 
 import dev.holdfast.lock.contract.Exclusive;
+import dev.holdfast.lock.contract.FullLeaseContract;
 import dev.holdfast.lock.contract.LeaseContract;
 import dev.holdfast.lock.contract.LeaseFaultContract;
 import dev.holdfast.lock.contract.LockBadInputContract;
@@ -43,6 +44,8 @@ class RedisLastPermitContracts {
 
     @Tag("slow")
     static class LockFairness extends LockFairnessContract implements LastPermit {}
+
+    static class FullLease extends FullLeaseContract implements LastPermit {}
 
     @InTheMatrix
     static class LockListener extends LockListenerContract implements LastPermit {}

@@ -2,6 +2,7 @@ package dev.holdfast.lock.redis;
 
 import dev.holdfast.lock.contract.Exclusive;
 import dev.holdfast.lock.contract.FencingContract;
+import dev.holdfast.lock.contract.FullLeaseContract;
 import dev.holdfast.lock.contract.JavaLockContract;
 import dev.holdfast.lock.contract.LeaseContract;
 import dev.holdfast.lock.contract.LeaseFaultContract;
@@ -52,6 +53,8 @@ class RedisWriterContracts {
 
     @Tag("slow")
     static class LockFairness extends LockFairnessContract implements Writer {}
+
+    static class FullLease extends FullLeaseContract implements Writer {}
 
     @InTheMatrix
     static class LockListener extends LockListenerContract implements Writer {}
