@@ -1,11 +1,11 @@
 package dev.holdfast.counter;
 
-import dev.holdfast.counter.internal.AskedAt;
 import dev.holdfast.counter.internal.Timed;
 import dev.holdfast.counter.spi.ReservationStore.State;
 import dev.holdfast.counter.spi.ReservationStore.Verdict;
 import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.lock.internal.AskedAt;
 import dev.holdfast.lock.internal.AsyncLog;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

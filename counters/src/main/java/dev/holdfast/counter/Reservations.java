@@ -1,6 +1,5 @@
 package dev.holdfast.counter;
 
-import dev.holdfast.counter.internal.AskedAt;
 import dev.holdfast.counter.internal.Timed;
 import dev.holdfast.counter.internal.Undo;
 import dev.holdfast.counter.spi.Bounds;
@@ -9,6 +8,7 @@ import dev.holdfast.counter.spi.ReservationStore.State;
 import dev.holdfast.counter.spi.ReservationStore.Verdict;
 import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.lock.internal.AskedAt;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

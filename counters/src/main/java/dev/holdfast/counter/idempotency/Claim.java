@@ -1,11 +1,11 @@
 package dev.holdfast.counter.idempotency;
 
-import dev.holdfast.counter.internal.AskedAt;
 import dev.holdfast.counter.internal.ClaimRenewal;
 import dev.holdfast.counter.spi.ClaimStore.Finished;
 import dev.holdfast.counter.spi.ClaimStore.Mine;
 import dev.holdfast.counter.spi.ClaimStore.Reply;
 import dev.holdfast.counter.spi.Steps;
+import dev.holdfast.lock.internal.AskedAt;
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.spi.TimeSource;

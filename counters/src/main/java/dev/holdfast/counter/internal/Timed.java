@@ -1,5 +1,6 @@
 package dev.holdfast.counter.internal;
 
+import dev.holdfast.lock.internal.AskedAt;
 import dev.holdfast.lock.spi.TimeSource;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;

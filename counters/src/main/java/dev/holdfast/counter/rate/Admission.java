@@ -1,11 +1,11 @@
 package dev.holdfast.counter.rate;
 
 import dev.holdfast.counter.UnexpectedValueException;
-import dev.holdfast.counter.internal.AskedAt;
 import dev.holdfast.counter.spi.RateStore;
 import dev.holdfast.counter.spi.RateStore.Span;
 import dev.holdfast.counter.spi.RateStore.Take;
 import dev.holdfast.counter.spi.RateStore.Taken;
+import dev.holdfast.lock.internal.AskedAt;
 import dev.holdfast.lock.spi.Subscription;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;

@@ -1,7 +1,6 @@
 package dev.holdfast.counter.sequence;
 
 import dev.holdfast.counter.Codec;
-import dev.holdfast.counter.internal.AskedAt;
 import dev.holdfast.counter.internal.ClaimRenewal;
 import dev.holdfast.counter.internal.Fresh;
 import dev.holdfast.counter.internal.Timed;
@@ -11,6 +10,7 @@ import dev.holdfast.counter.spi.SequenceStore.Kept;
 import dev.holdfast.counter.spi.SequenceStore.Reply;
 import dev.holdfast.counter.spi.SequenceStore.Turn;
 import dev.holdfast.counter.spi.Steps;
+import dev.holdfast.lock.internal.AskedAt;
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.spi.Subscription;

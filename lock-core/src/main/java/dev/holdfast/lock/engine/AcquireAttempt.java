@@ -8,7 +8,7 @@ import dev.holdfast.lock.LockListener.Arrival;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.SemaphoreSizeException;
-import dev.holdfast.lock.engine.Deadline.Sent;
+import dev.holdfast.lock.internal.AskedAt;
 import dev.holdfast.lock.internal.Backoff;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
@@ -147,7 +147,7 @@ final class AcquireAttempt {
 
     private StoreAnswers answers = StoreAnswers.NONE;
     private @Nullable Question inFlight;
-    private @Nullable Sent firstSent;
+    private @Nullable AskedAt firstSent;
     private TimerQueue.@Nullable Timer timer;
 
     /** Whether the store may have this owner as a holder or in its queue. */
@@ -198,7 +198,7 @@ final class AcquireAttempt {
     }
 
     void ask(List<Runnable> actions) {
-        Sent sent = Sent.now(client.time);
+        AskedAt sent = AskedAt.now(client.time);
         Question question = inFlight = new Question();
         client.timers.cancel(timer);
         if (firstSent == null) firstSent = sent;
@@ -262,7 +262,7 @@ final class AcquireAttempt {
      *     place for ever.
      * </ul>
      */
-    private long arrival(Sent sent) {
+    private long arrival(AskedAt sent) {
         long last = resource.waiting().assignAttempt(this);
         if (previousLease == null || resource.subject().kind() == Kind.SEMAPHORE) return sent.nanos();
         long first = resource.waiting().first().startedAt;
@@ -271,7 +271,7 @@ final class AcquireAttempt {
 
     private void answered(
             Question question,
-            Sent sent,
+            AskedAt sent,
             Duration lease,
             @Nullable Reply reply,
             @Nullable Throwable failure,
@@ -292,7 +292,7 @@ final class AcquireAttempt {
         else ask(actions);
     }
 
-    private void answeredGranted(Sent sent, Reply.Granted granted, Duration lease, List<Runnable> actions) {
+    private void answeredGranted(AskedAt sent, Reply.Granted granted, Duration lease, List<Runnable> actions) {
         long remaining = sent.plus(lease).remaining(client.time);
         if (remaining == 0) {
             failed(sent, new OutcomeUnknownException(TOO_LATE, null), actions);
@@ -333,7 +333,7 @@ final class AcquireAttempt {
         actions.add(() -> client.tellLater(listener -> listener.waiting(resource.subject())));
     }
 
-    private void failed(Sent sent, Throwable why, List<Runnable> actions) {
+    private void failed(AskedAt sent, Throwable why, List<Runnable> actions) {
         if (why instanceof SemaphoreSizeException) {
             refused(why, actions);
             return;
@@ -356,13 +356,13 @@ final class AcquireAttempt {
      * Notes what the failure leaves behind in the store. An owner that the store has never heard of needs no release,
      * which would only burden the store.
      */
-    private void countFailure(Sent sent, Throwable why) {
+    private void countFailure(AskedAt sent, Throwable why) {
         boolean unsent = why instanceof BackendUnavailableException unavailable && unavailable.isUnsent();
         mayBeInStore = !unsent || hasAnswered || answers.failures() > 0;
         answers = answers.withFailure(sent, why, mayBeInStore);
     }
 
-    private Sent failingSince() {
+    private AskedAt failingSince() {
         return Objects.requireNonNull(answers.failingSince());
     }
 
@@ -422,7 +422,7 @@ final class AcquireAttempt {
      */
     private void acceptGrant(
             long grant,
-            Sent sent,
+            AskedAt sent,
             Duration lease,
             Arrival arrival,
             @Nullable Durability confirmedDurability,
@@ -444,7 +444,7 @@ final class AcquireAttempt {
     private void secure(long grant, Arrival arrival, Duration lease, Durability wanted, List<Runnable> actions) {
         Securing securing = new Securing();
         state = securing;
-        Sent sent = Sent.now(client.time);
+        AskedAt sent = AskedAt.now(client.time);
         actions.add(() -> client.awaitCopies(resource.name(), owner, lease, wanted)
                 .whenComplete((done, failure) -> resource.runUnderMutex(after -> {
                     if (state != securing) return;
@@ -460,7 +460,7 @@ final class AcquireAttempt {
      * Fails all requests that require the same durability: they would get this grant handed over, or another one that is
      * no safer.
      */
-    private void notSecured(Sent sent, Durability wanted, Throwable why, List<Runnable> actions) {
+    private void notSecured(AskedAt sent, Durability wanted, Throwable why, List<Runnable> actions) {
         if (!(why instanceof DurabilityException)) {
             failed(sent, why, actions);
             return;

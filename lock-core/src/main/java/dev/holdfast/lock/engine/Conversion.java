@@ -9,9 +9,10 @@ import dev.holdfast.lock.LockListener.Refusal;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.Subject;
-import dev.holdfast.lock.engine.Deadline.Sent;
+import dev.holdfast.lock.internal.AskedAt;
 import dev.holdfast.lock.internal.Backoff;
 import dev.holdfast.lock.internal.Blocking;
+import dev.holdfast.lock.internal.Deadline;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Kind;
@@ -171,7 +172,7 @@ final class Conversion {
     }
 
     private void send() {
-        Sent sent = Sent.now(client.time);
+        AskedAt sent = AskedAt.now(client.time);
         Duration lease = from.storeLease.options.duration();
         Futures.ask(() -> client.store.convert(name(), from.storeLease.owner, nextOwner, lease))
                 .whenComplete((reply, failure) -> {
@@ -192,7 +193,7 @@ final class Conversion {
             granted(grant, deadline);
             return;
         }
-        Sent sent = Sent.now(client.time);
+        AskedAt sent = AskedAt.now(client.time);
         client.awaitCopies(name(), nextOwner, lease, wanted).whenComplete((done, failure) -> {
             if (failure == null) granted(grant, sent.plus(lease));
             else removeBoth(Futures.cause(failure));

@@ -8,6 +8,7 @@ import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.PermitLease;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.internal.Blocking;
+import dev.holdfast.lock.internal.Deadline;
 import dev.holdfast.lock.internal.EngineLease;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Check;

@@ -4,6 +4,7 @@ import dev.holdfast.lock.LockListener.Arrival;
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.internal.Deadline;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.OwnerId;
 import java.time.Duration;

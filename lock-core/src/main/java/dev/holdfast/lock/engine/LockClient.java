@@ -12,6 +12,7 @@ import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.CallbackExecutors;
+import dev.holdfast.lock.internal.Deadline;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.Listeners;
 import dev.holdfast.lock.internal.TimerQueue;

@@ -8,8 +8,9 @@ import dev.holdfast.lock.LockTracer;
 import dev.holdfast.lock.MultiLock;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.Subject;
-import dev.holdfast.lock.engine.Deadline.Sent;
+import dev.holdfast.lock.internal.AskedAt;
 import dev.holdfast.lock.internal.Blocking;
+import dev.holdfast.lock.internal.Deadline;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Mode;
@@ -183,7 +184,7 @@ public final class MultiAcquireCall {
                 requests.stream().map(request -> request.subject.name()).toList();
         List<OwnerId> owners = requests.stream().map(client::nextOwner).toList();
         Duration lease = StoreLease.longest(options);
-        Sent sent = Sent.now(client.time);
+        AskedAt sent = AskedAt.now(client.time);
         Futures.ask(() -> client.store.acquireAll(names, owners, lease)).whenComplete((grants, failure) -> {
             if (failure != null) notTaken(names, owners, Futures.cause(failure));
             else if (grants.size() == names.size()) taken(requests, owners, grants, sent.plus(lease));

@@ -1,6 +1,6 @@
 package dev.holdfast.lock.engine;
 
-import dev.holdfast.lock.engine.Deadline.Sent;
+import dev.holdfast.lock.internal.AskedAt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 record StoreAnswers(
         boolean wasBusy,
         int failures,
-        @Nullable Sent failingSince,
+        @Nullable AskedAt failingSince,
         @Nullable Throwable failure) {
 
     static final StoreAnswers NONE = new StoreAnswers(false, 0, null, null);
@@ -26,8 +26,8 @@ record StoreAnswers(
     }
 
     /** @param heardOf whether the store may have received the request */
-    StoreAnswers withFailure(Sent sent, Throwable why, boolean heardOf) {
-        Sent since = failingSince == null ? sent : failingSince;
+    StoreAnswers withFailure(AskedAt sent, Throwable why, boolean heardOf) {
+        AskedAt since = failingSince == null ? sent : failingSince;
         return new StoreAnswers(wasBusy, heardOf ? failures + 1 : failures, since, why);
     }
 }

@@ -4,7 +4,8 @@ import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.ReleaseOutcome;
-import dev.holdfast.lock.engine.Deadline.Sent;
+import dev.holdfast.lock.internal.AskedAt;
+import dev.holdfast.lock.internal.Deadline;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.Kind;
@@ -427,7 +428,7 @@ final class StoreLease implements Runnable {
      * @param scanned the id that a scan has come to; null for the first request, which tries the usual one
      */
     private void send(Renewing renewing, @Nullable OwnerId scanned, List<Runnable> actions) {
-        Sent sent = Sent.now(client.time);
+        AskedAt sent = AskedAt.now(client.time);
         LeaseStore.Renewal request = new LeaseStore.Renewal(
                 resource.name(), scanned == null ? owner : scanned, renewing.lease, newestOwner());
         setRenewalTimer(sent.nanos() + options.duration().toNanos() / 10);
@@ -461,7 +462,7 @@ final class StoreLease implements Runnable {
     }
 
     private void renewed(
-            Sent sent,
+            AskedAt sent,
             LeaseStore.Renewal request,
             long due,
             @Nullable Boolean held,

@@ -1,5 +1,6 @@
 package dev.holdfast.lock.engine;
 
+import dev.holdfast.lock.internal.Deadline;
 import dev.holdfast.lock.spi.OwnerId;
 import java.util.ArrayList;
 import java.util.Collection;
