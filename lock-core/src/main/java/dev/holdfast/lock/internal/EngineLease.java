@@ -16,9 +16,9 @@ public interface EngineLease {
     ReleaseOutcome releaseAfter(Duration rest);
 
     /**
-     * The SHA-1 of each owner id that the store may have, in lower-case hexadecimal digits and separated by spaces. Present for leases that may be retained: they use the
-     * numbers of several grants, so that the store's last number is not always that of their own. The id itself is a
-     * secret, because whoever knows it can release the lock.
+     * The SHA-1 of each owner id that the store may have, in lower-case hexadecimal digits and separated by spaces. Present for
+     * leases that may be retained: they use the numbers of several grants, so that the store's last number is not always that
+     * of their own. The id itself is a secret, because whoever knows it can release the lock.
      */
     Optional<String> ownerDigest();
 }
