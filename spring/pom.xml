@@ -158,6 +158,12 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Method security alone: the starter would secure all other test applications. -->
+      <groupId>org.springframework.security</groupId>
+      <artifactId>spring-security-config</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>dev.holdfast</groupId>
       <artifactId>holdfast-rig</artifactId>
       <scope>test</scope>

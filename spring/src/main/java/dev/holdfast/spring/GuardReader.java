@@ -159,7 +159,7 @@ final class GuardReader {
         RateLimit rate = RateLimit.of(limit, duration("per", limited.per()));
         return new Rate(
                 place.label(),
-                name(place, limited.value()),
+                new NameTemplate(place.method(), place.declared(), resolved(limited.value()), beans, true),
                 limited.burst() == 0 ? rate : rate.withBurst(limited.burst()),
                 limited.waitFor().isEmpty() ? Duration.ZERO : duration("waitFor", limited.waitFor()));
     }
@@ -220,7 +220,7 @@ final class GuardReader {
     }
 
     private Guard.Name name(Place place, String text) {
-        return new NameTemplate(place.method(), place.declared(), resolved(text), beans);
+        return new NameTemplate(place.method(), place.declared(), resolved(text), beans, false);
     }
 
     private Duration duration(String attribute, String text) {

@@ -43,6 +43,12 @@ public class HoldfastMethods {
         return new ClientEnd();
     }
 
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static IdempotentCheck holdfastIdempotentCheck() {
+        return new IdempotentCheck();
+    }
+
     /** Registers what Spring's annotations cannot: one creator of proxies for all, and what only some applications need. */
     static final class ProxyCreator implements ImportBeanDefinitionRegistrar {
 

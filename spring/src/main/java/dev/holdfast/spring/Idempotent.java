@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Lets a web client send a request again without harm: a method of a controller carries out each {@code Idempotency-Key}
- * once, in all instances together, and a repetition gets the first answer. For Spring MVC and WebFlux.
+ * Lets a web client retry a request safely: a controller method runs once for each {@code Idempotency-Key}, in all instances
+ * together, and a retry gets the first response. For Spring MVC and WebFlux, with Spring Boot.
  *
  * <pre>{@code
  * @PostMapping("/payments")
@@ -18,22 +18,22 @@ import java.lang.annotation.Target;
  *
  * <table>
  *   <caption>What the client gets</caption>
- *   <tr><td>the first answer again, with {@code Idempotent-Replayed: true}</td><td>if the request was carried out</td></tr>
- *   <tr><td>409</td><td>while the first request is being carried out</td></tr>
- *   <tr><td>422</td><td>if the key came with another request before</td></tr>
+ *   <tr><td>the first response, with {@code Idempotent-Replayed: true}</td><td>if the method has returned</td></tr>
+ *   <tr><td>409</td><td>while the first request is being processed, or if its response could not be stored</td></tr>
+ *   <tr><td>422</td><td>if the key was used with another query or body</td></tr>
  *   <tr><td>400</td><td>without a key, if one is {@linkplain #required() required}</td></tr>
- *   <tr><td>503</td><td>if nobody can tell, because Redis is away</td></tr>
+ *   <tr><td>503</td><td>if Redis is unavailable</td></tr>
  * </table>
  *
- * <p>An answer with an error status is not kept, and neither is an exception: a repetition is carried out. So the work should
- * be undone when it fails, as by a transaction. If the server gives up waiting for asynchronous work, that may go on, so a
- * repetition gets a 409. A client that disconnects stops nothing: its repetition gets the answer.
+ * <p>A key is free again only if the method never began, or threw; a failed future, {@code Mono} or commit counts as thrown. So
+ * the work must be undone when it throws, as by a transaction. Whatever the method returns is stored, with any status. A client
+ * that disconnects stops nothing.
  *
- * <p>Keys of different paths are different keys, and so are those of different users, told apart by the name of the request's
- * principal. Without one, all clients share their keys.
+ * <p>A replay is sent after interceptors and method security have admitted the caller. Each application, HTTP method, path,
+ * principal and {@linkplain #scope() scope} has keys of its own.
  *
- * <p>If an instance crashes, or stands still for 30 s, while it carries out a request, a repetition is carried out again. If
- * that does harm, the resource has to recognise the repetition: see {@link dev.holdfast.lock.fence.JdbcOnceGate}.
+ * <p>If an instance crashes, or is paused for 30 s, while the method runs, a retry runs it again. If that does harm, the resource
+ * has to recognise the retry: see {@link dev.holdfast.lock.fence.JdbcOnceGate}.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
@@ -45,4 +45,11 @@ public @interface Idempotent {
 
     /** {@return for how long the answer is kept} Such as {@code 24h}; may contain placeholders. */
     String keptFor() default "24h";
+
+    /**
+     * {@return whose keys these are, besides the principal's, such as a tenant's} A template whose expressions can use the
+     * request's headers and attributes, and beans: <code>#{#headers['X-Tenant']}</code>, <code>#{#attributes['tenant']}</code>,
+     * <code>#{&#64;tenants.current()}</code>. A request for which an expression is null or blank gets 400.
+     */
+    String scope() default "";
 }

@@ -41,14 +41,17 @@ final class NameTemplate implements Guard.Name {
     private final String text;
     private final List<Expression> parts;
     private final BeanFactory beans;
+    private final boolean mayBeBlank;
 
     /**
      * @param method the method that runs
      * @param declared the method with the annotation: the same one, or that of an interface, which may name the
      *     parameters differently
+     * @param mayBeBlank whether an expression's text may be empty or blank
      * @throws IllegalArgumentException if the text is no such template, or names a parameter that does not exist
      */
-    NameTemplate(Method method, Method declared, String text, BeanFactory beans) {
+    NameTemplate(Method method, Method declared, String text, BeanFactory beans, boolean mayBeBlank) {
+        this.mayBeBlank = mayBeBlank;
         this.method = method;
         this.declared = declared;
         this.text = text;
@@ -136,7 +139,7 @@ final class NameTemplate implements Guard.Name {
                     + (value instanceof Iterable || value.getClass().isArray()
                             ? "a property of its elements, such as #{" + part.getExpressionString() + ".![id]}"
                             : "one of its properties, such as #{" + part.getExpressionString() + ".id}"));
-        if (string.isBlank() && !(part instanceof LiteralExpression))
+        if ((mayBeBlank ? value == null : string.isBlank()) && !(part instanceof LiteralExpression))
             throw new IllegalArgumentException("#{" + part.getExpressionString() + "} in '" + text + "' is "
                     + (value == null ? "null" : "empty") + ": calls that have nothing in common would share one name");
         return string;

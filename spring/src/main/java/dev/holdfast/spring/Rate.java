@@ -4,7 +4,10 @@ import dev.holdfast.Holdfast;
 import dev.holdfast.counter.rate.Decision;
 import dev.holdfast.counter.rate.RateLimit;
 import dev.holdfast.counter.rate.RateLimiter;
+import dev.holdfast.lock.spi.Check;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.UUID;
 import org.aopalliance.intercept.MethodInvocation;
 
 /**
@@ -32,9 +35,23 @@ record Rate(String label, Guard.Name name, RateLimit limit, Duration patience) {
 
     RateLimiter limiter(Holdfast holdfast, MethodInvocation invocation) {
         try {
-            return holdfast.rateLimiter(name.evaluate(invocation.getThis(), invocation.getArguments()), limit);
+            return holdfast.rateLimiter(valid(name.evaluate(invocation.getThis(), invocation.getArguments())), limit);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(label + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** A user's text may be anything. If it is no valid name, its printable beginning and its hash stand for it. */
+    private static String valid(String text) {
+        try {
+            return Check.name("name", text);
+        } catch (IllegalArgumentException invalid) {
+            // By chars, because an encoder would make the same bytes of all unpaired surrogates.
+            ByteBuffer chars = ByteBuffer.allocate(2 * text.length());
+            chars.asCharBuffer().put(text);
+            return text.substring(0, Math.min(text.length(), 64)).replaceAll("[^ -~]", "?")
+                    + '#'
+                    + UUID.nameUUIDFromBytes(chars.array());
         }
     }
 

@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 
 /**
  * Limits how many calls begin in a time, in all instances of the application together. A call above the limit throws a
- * {@link RateLimitedException}; a web client gets the status 429, with {@code Retry-After}.
+ * {@link RateLimitedException}; a web client gets the status 429, with {@code Retry-After}, or 503 if Redis is unavailable.
  *
  * <pre>{@code
  * @RateLimited(value = "search:#{#user}", limit = 100, per = "1m")
@@ -22,7 +22,7 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.RUNTIME)
 public @interface RateLimited {
 
-    /** {@return the name that all methods with the same limit share} Expressions as for {@link Locked#value()}. */
+    /** {@return the name that all methods with the same limit share} Expressions as for {@link Locked#value()}; their values may be any text. */
     String value();
 
     /** {@return how many calls may begin in each {@link #per() period}, from 1 to 1 000 000 000} */

@@ -12,8 +12,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     client is used.
  * @param client Name of the bean whose Redis client to use, if there are several: a LettuceConnectionFactory or a
  *     RedissonClient.
- * @param application Name of the application, which the endpoint shows for each holder. By default,
- *     spring.application.name.
+ * @param application Name of the application, which the endpoint shows for each holder, and to which idempotency
+ *     keys belong. By default, spring.application.name.
  * @param namespace What all keys and channels begin with. None by default.
  * @param patience For how long calls retry while the server does not carry out their requests.
  * @param tokenMemory For how long Redis keeps the last fencing token of a name after its release.

@@ -1,22 +1,16 @@
 package dev.holdfast.spring.boot;
 
 import dev.holdfast.spring.BusyException;
-import dev.holdfast.spring.RateLimitedException;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.context.annotation.Bean;
-import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
-import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.ResponseStatus;
 
-/**
- * What a web client gets while others hold a lock, 409, and above a limit, 429; and not 500. Handlers of the application come
- * first.
- */
+/** What a web client gets while others hold a lock: 409, and not 500. Handlers of the application come first. */
 @AutoConfiguration
 @ConditionalOnWebApplication
 @ConditionalOnClass(ControllerAdvice.class)
@@ -41,13 +35,5 @@ final class HoldfastWebAutoConfiguration {
         @ExceptionHandler(BusyException.class)
         @ResponseStatus(code = HttpStatus.CONFLICT, reason = "Somebody else is at work on this. Try again later.")
         void busy() {}
-
-        @ExceptionHandler(RateLimitedException.class)
-        ResponseEntity<Void> limited(RateLimitedException e) {
-            long seconds = Math.max(1, e.retryAfter().plusMillis(999).toSeconds());
-            return ResponseEntity.status(HttpStatus.TOO_MANY_REQUESTS)
-                    .header(HttpHeaders.RETRY_AFTER, Long.toString(seconds))
-                    .build();
-        }
     }
 }

@@ -10,18 +10,37 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
+import org.springframework.http.codec.ServerCodecConfigurer;
+import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.method.HandlerMethod;
 
-/** Makes {@link dev.holdfast.spring.Idempotent} work in web applications. */
+/** Makes {@link dev.holdfast.spring.Idempotent} work in web applications, and sends the statuses of rate limits. */
 @AutoConfiguration(after = HoldfastAutoConfiguration.class)
 @ConditionalOnBean(Holdfast.class)
 final class IdempotentAutoConfiguration {
 
     /** Created by Spring. */
     IdempotentAutoConfiguration() {}
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnWebApplication
+    @ConditionalOnClass(ControllerAdvice.class)
+    static class Refusals {
+
+        @Bean
+        static RateLimitResponse holdfastRateLimitResponse(ApplicationContext context) {
+            return new RateLimitResponse(context);
+        }
+
+        @Bean
+        static OutageResponse holdfastOutageResponse() {
+            return new OutageResponse();
+        }
+    }
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
@@ -42,11 +61,19 @@ final class IdempotentAutoConfiguration {
         }
 
         @Bean
-        static IdempotentFilter holdfastIdempotentFilter(
-                Handlers handlers,
-                ObjectProvider<org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping>
-                        mappings) {
-            return new IdempotentFilter(() -> mappings.orderedStream().toList(), handlers);
+        static IdempotentFilter holdfastIdempotentFilter(Handlers handlers) {
+            return new IdempotentFilter(handlers);
+        }
+
+        @Bean
+        static MvcAdapter holdfastIdempotentAdapter(
+                Handlers handlers, ObjectProvider<org.springframework.web.servlet.HandlerAdapter> adapters) {
+            return new MvcAdapter(handlers, adapters);
+        }
+
+        @Bean
+        static RateLimitResolver holdfastRateLimitResolver(RateLimitResponse advice) {
+            return new RateLimitResolver(advice);
         }
     }
 
@@ -69,11 +96,22 @@ final class IdempotentAutoConfiguration {
         }
 
         @Bean
-        static IdempotentWebFilter holdfastIdempotentWebFilter(
+        static IdempotentWebFilter holdfastIdempotentWebFilter(Handlers handlers) {
+            return new IdempotentWebFilter(handlers);
+        }
+
+        @Bean
+        static FluxAdapter holdfastIdempotentAdapter(
                 Handlers handlers,
-                ObjectProvider<org.springframework.web.reactive.result.method.annotation.RequestMappingHandlerMapping>
-                        mappings) {
-            return new IdempotentWebFilter(() -> mappings.orderedStream().toList(), handlers);
+                ObjectProvider<org.springframework.web.reactive.HandlerAdapter> adapters,
+                ObjectProvider<ServerCodecConfigurer> codecs) {
+            return new FluxAdapter(handlers, adapters, codecs);
+        }
+
+        @Bean
+        static RateLimitAdapter holdfastRateLimitAdapter(
+                RateLimitResponse advice, ObjectProvider<org.springframework.web.reactive.HandlerAdapter> adapters) {
+            return new RateLimitAdapter(advice, adapters);
         }
     }
 

@@ -1,4 +1,4 @@
-/** Answers to web requests that come again, for {@link dev.holdfast.spring.Idempotent}. */
+/** Holdfast in web applications: {@link dev.holdfast.spring.Idempotent}, and the statuses of rate limits. */
 @NullMarked
 package dev.holdfast.spring.web;
 

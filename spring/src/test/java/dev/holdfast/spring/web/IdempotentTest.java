@@ -1,363 +1,607 @@
 package dev.holdfast.spring.web;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.holdfast.Holdfast;
-import dev.holdfast.spring.Idempotent;
-import dev.holdfast.spring.RateLimited;
+import dev.holdfast.counter.Codec;
+import dev.holdfast.counter.idempotency.IdempotencyGuard;
 import dev.holdfast.testing.TestServer;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.time.Duration;
-import java.util.Map;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.awaitility.Awaitility;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
-import org.springframework.http.HttpStatus;
-import org.springframework.http.ResponseEntity;
-import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.ModelAttribute;
-import org.springframework.web.bind.annotation.PathVariable;
-import org.springframework.web.bind.annotation.PostMapping;
-import org.springframework.web.bind.annotation.RequestBody;
-import org.springframework.web.bind.annotation.ResponseStatus;
-import org.springframework.web.bind.annotation.RestController;
-import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
+import org.springframework.context.support.GenericApplicationContext;
 
-/** The same controller in a real server, on Spring MVC and on WebFlux. */
+/** The same application on a real server of Spring MVC and of WebFlux. */
 @ParameterizedClass(name = "{0}")
 @ValueSource(strings = {"servlet", "reactive"})
 class IdempotentTest {
 
-    private static final HttpClient CLIENT = HttpClient.newHttpClient();
+    private static final HttpClient CLIENT =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final String[] FORM = {"Content-Type", "application/x-www-form-urlencoded"};
+    private static final String REPLAYED = "Idempotent-Replayed";
 
-    private static String type;
+    private static TestServer redis;
     private static ConfigurableApplicationContext application;
-    private static Payments payments;
+    private static ConfigurableApplicationContext bank;
+    private static IdempotencyGuard<String> olderVersion;
 
-    /** Kept by the static fields. */
     @Parameter
-    String parameter;
+    String stack;
+
+    /** Of this test's runs, in its paths. */
+    private final String name = UUID.randomUUID().toString();
 
     @BeforeParameterizedClassInvocation
-    static void start(String parameter) {
-        type = parameter;
-        application = run(Shop.class);
-        payments = application.getBean(Payments.class);
+    static void start(String stack) {
+        redis = TestServer.start();
+        olderVersion = redis.anotherProcess().idempotency(Codec.text());
+        application = run(stack, "shop");
+        bank = run(stack, "bank");
     }
 
-    private static ConfigurableApplicationContext run(Class<?> configuration) {
-        return new SpringApplication(configuration)
-                .run(
-                        "--server.port=0",
-                        "--server.address=127.0.0.1",
-                        "--spring.jmx.enabled=false",
-                        "--spring.mvc.async.request-timeout=3s",
-                        "--spring.main.web-application-type=" + type);
+    private static ConfigurableApplicationContext run(String stack, String name) {
+        SpringApplication shop = new SpringApplication(Shop.class);
+        shop.addInitializers(
+                (GenericApplicationContext context) -> context.registerBean(Holdfast.class, redis::anotherProcess));
+        return shop.run(
+                "--server.port=0",
+                "--server.address=127.0.0.1",
+                "--server.http2.enabled=true",
+                "--server.shutdown=immediate",
+                "--spring.main.banner-mode=off",
+                "--spring.application.name=" + name,
+                "--spring.servlet.multipart.max-file-size=1KB",
+                "--spring.webflux.multipart.max-parts=2",
+                "--spring.http.codecs.max-in-memory-size=4KB",
+                "--spring.main.web-application-type=" + stack);
     }
 
     @AfterParameterizedClassInvocation
     static void stop() {
         application.close();
+        bank.close();
+        redis.close();
     }
 
-    private HttpRequest.Builder request(String path) {
-        String port = application.getEnvironment().getRequiredProperty("local.server.port");
-        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
+    private static int port(ConfigurableApplicationContext of) {
+        return of.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
     }
 
-    private HttpResponse<String> post(String path, String key, String body) throws IOException, InterruptedException {
-        HttpRequest.Builder request = request(path).POST(HttpRequest.BodyPublishers.ofString(body));
-        if (!key.isEmpty()) request.header("Idempotency-Key", key);
+    /** The path gets this test's name as its last segment. */
+    private HttpRequest.Builder request(String target, String body, String... headers) {
+        String path = target.replaceFirst("(\\?|$)", "/" + name + "$1");
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port(application) + path))
+                .timeout(Duration.ofSeconds(60))
+                .POST(HttpRequest.BodyPublishers.ofString(body));
+        return headers.length == 0 ? request : request.headers(headers);
+    }
+
+    private static HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
         return CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 
-    @Test
-    void aRepetitionGetsTheFirstAnswer() throws Exception {
-        HttpResponse<String> first = post("/pay", "\"a-1\"", "12 euros");
-        HttpResponse<String> again = post("/pay", "a-1", "12 euros");
-        assertThat(first.statusCode()).isEqualTo(201);
-        assertThat(first.body()).endsWith(" for 12 euros");
-        assertThat(first.headers().firstValue("Idempotent-Replayed")).isEmpty();
-        assertThat(again.statusCode()).isEqualTo(201);
+    private HttpRequest.Builder keyed(String target, String body, String... headers) {
+        return request(target, body, headers).header("Idempotency-Key", "k");
+    }
+
+    private HttpResponse<String> post(String target, String body, String... headers) throws Exception {
+        return send(keyed(target, body, headers));
+    }
+
+    private HttpResponse<String> withKey(String key) throws Exception {
+        return send(request("/pay", "", "Idempotency-Key", key));
+    }
+
+    private static HttpResponse<String> get(String target) throws Exception {
+        return send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port(application) + target)));
+    }
+
+    private int runs() {
+        return Shop.RUNS.getOrDefault(name, 0);
+    }
+
+    private CompletableFuture<String> work() {
+        await().pollInterval(Duration.ofMillis(10)).until(() -> Shop.LATE.containsKey(name));
+        return Shop.LATE.remove(name);
+    }
+
+    /** Retries as a client does while it is told to. */
+    private static HttpResponse<String> settled(Callable<HttpResponse<String>> retry) {
+        return await().pollInterval(Duration.ofMillis(20))
+                .until(
+                        retry,
+                        response -> response.headers().firstValue("Retry-After").isEmpty());
+    }
+
+    private static void assertReplays(HttpResponse<String> again, HttpResponse<String> first) {
+        assertThat(first.headers().firstValue(REPLAYED)).isEmpty();
+        assertThat(again.headers().firstValue(REPLAYED)).hasValue("true");
+        assertThat(again.statusCode()).isEqualTo(first.statusCode());
         assertThat(again.body()).isEqualTo(first.body());
-        assertThat(again.headers().firstValue("Idempotent-Replayed")).hasValue("true");
-        assertThat(again.headers().allValues("Location"))
-                .isEqualTo(first.headers().allValues("Location"))
-                .hasSize(1);
-        assertThat(again.headers().allValues("Content-Type"))
-                .isEqualTo(first.headers().allValues("Content-Type"));
-        assertThat(post("/pay", "a-2", "12 euros").body()).isNotEqualTo(first.body());
+        for (String header : List.of("Content-Type", "Location", "X-Note"))
+            assertThat(again.headers().allValues(header))
+                    .isEqualTo(first.headers().allValues(header));
+    }
+
+    private static void assertProblem(HttpResponse<String> response, int status) {
+        assertThat(response.statusCode()).isEqualTo(status);
+        assertThat(response.headers().firstValue("Content-Type")).hasValue("application/problem+json");
+        assertThat(response.body()).contains("\"type\":\"about:blank\"", "\"status\":" + status, "\"detail\":\"");
+    }
+
+    private boolean isMvc() {
+        return stack.equals("servlet");
+    }
+
+    // What frees a key
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/pay", "/declined", "/void", "/limited"})
+    void whateverTheMethodReturnsIsReplayed(String path) throws Exception {
+        HttpResponse<String> first = post(path, "12 euros");
+        assertReplays(post(path, "12 euros"), first);
+        assertThat(runs()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/lazy", "/lazy-mono", "/final/lazy"})
+    void aResponseThatCannotBeWrittenDoesNotFreeTheKey(String path) throws Exception {
+        assertThat(post(path, "").statusCode()).isEqualTo(500);
+        assertProblem(post(path, ""), 500);
+        assertThat(runs()).isEqualTo(1);
     }
 
     @Test
-    void aKeyBelongsToOneRequest() throws Exception {
-        post("/pay", "b-1", "1 euro");
-        HttpResponse<String> other = post("/pay", "b-1", "1000 euros");
-        assertThat(other.statusCode()).isEqualTo(422);
-        assertThat(other.headers().firstValue("Content-Type")).hasValue("application/problem+json");
-        assertThat(post("/maybe", "b-1", "1000 euros").statusCode()).isEqualTo(200);
+    void anUnacceptableResponseDoesNotFreeTheKey() throws Exception {
+        assertThat(post("/receipt", "", "Accept", "image/png").statusCode()).isEqualTo(406);
+        assertProblem(post("/receipt", "", "Accept", "application/json"), 406);
+        assertThat(runs()).isEqualTo(1);
     }
 
     @Test
-    void withoutAKeyARequestIsRefusedOrCarriedOut() throws Exception {
-        assertThat(post("/pay", "", "5 euros").statusCode()).isEqualTo(400);
-        assertThat(post("/pay", "two words", "5 euros").statusCode()).isEqualTo(400);
-        assertThat(post("/maybe", "", "x").body())
-                .isNotEqualTo(post("/maybe", "", "x").body());
+    void aDenialAfterTheMethodDoesNotFreeTheKey() throws Exception {
+        HttpResponse<String> first = post("/denied-after", "");
+        assertThat(first.statusCode()).isEqualTo(403);
+        assertReplays(post("/denied-after", ""), first);
+        assertThat(runs()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/fails",
+                "/fails-mono",
+                "/fails-entity",
+                "/fails-future",
+                "/fails-commit",
+                "/forgiving/fails",
+                "/final/fails",
+                "/final/fails-mono"
+            })
+    void aMethodThatThrewRunsAgain(String path) throws Exception {
+        assertThat(post(path, "").statusCode()).isEqualTo(path.startsWith("/forgiving") ? 200 : 500);
+        HttpResponse<String> second = post(path, "");
+        assertThat(second.body()).isEqualTo("done");
+        int handled = Shop.RUNS.getOrDefault("sorry", 0);
+        assertReplays(post(path, ""), second);
+        assertThat(runs()).isEqualTo(2);
+        assertThat(Shop.RUNS.getOrDefault("sorry", 0))
+                .as("a replay is no exception")
+                .isEqualTo(handled);
     }
 
     @Test
-    void aRepetitionDuringTheFirstIsRefused() throws Exception {
-        CompletableFuture<HttpResponse<String>> first = CLIENT.sendAsync(
-                request("/late/c")
-                        .header("Idempotency-Key", "c-1")
-                        .POST(HttpRequest.BodyPublishers.noBody())
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
-        Awaitility.await().until(() -> payments.late().containsKey("c"));
-        HttpResponse<String> second = post("/late/c", "c-1", "");
-        assertThat(second.statusCode()).isEqualTo(409);
+    void aMethodThatNeverBeganLeavesItsKeyFree() throws Exception {
+        assertThat(post("/receipt?count=many", "").statusCode()).isEqualTo(400);
+        assertThat(post("/receipt?count=2", "").body()).isEqualTo("{\"number\":2}");
+    }
+
+    @Test
+    void aRetryDuringTheFirstRequestIsRefused() throws Exception {
+        var first = CLIENT.sendAsync(keyed("/late", "").build(), HttpResponse.BodyHandlers.ofString());
+        CompletableFuture<String> work = work();
+        HttpResponse<String> second = post("/late", "");
+        assertProblem(second, 409);
         assertThat(second.headers().firstValue("Retry-After")).hasValue("1");
-        payments.late().get("c").complete("paid late");
+        work.complete("paid late");
         assertThat(first.get().body()).isEqualTo("paid late");
-        assertThat(post("/late/c", "c-1", "").body()).isEqualTo("paid late");
+        assertReplays(post("/late", ""), first.get());
+    }
+
+    /** Resets an HTTP/2 stream while its method is at work, and returns that work when the server has noticed. */
+    private CompletableFuture<String> cancelledOverHttp2(String target) throws Exception {
+        HttpClient client = HttpClient.newHttpClient();
+        HttpRequest upgrade = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port(application) + "/service"))
+                .build();
+        assertThat(client.send(upgrade, HttpResponse.BodyHandlers.discarding()).version())
+                .isEqualTo(HttpClient.Version.HTTP_2);
+        var first = client.sendAsync(keyed(target, "").build(), HttpResponse.BodyHandlers.discarding());
+        CompletableFuture<String> work = work();
+        if (isMvc()) await().until(() -> Shop.ASYNC.containsKey(name));
+        first.cancel(true);
+        await().pollInterval(Duration.ofMillis(10)).until(() -> Shop.GONE.containsKey(name));
+        return work;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/late", "/forgiving/late", "/deferred?timeout=60000"})
+    void theResultOfACancelledRequestIsStored(String target) throws Exception {
+        assumeTrue(isMvc() || !target.startsWith("/deferred"));
+        CompletableFuture<String> work = cancelledOverHttp2(target);
+        assertProblem(post(target, ""), 409);
+        work.complete("paid for nobody");
+        assertThat(settled(() -> post(target, "")).body()).isEqualTo("paid for nobody");
+        assertThat(runs()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/late", "/deferred?timeout=60000"})
+    void theFailureOfACancelledRequestFreesItsKey(String target) throws Exception {
+        assumeTrue(isMvc() || !target.startsWith("/deferred"));
+        cancelledOverHttp2(target).completeExceptionally(new IllegalStateException("declined"));
+        var retry = CompletableFuture.supplyAsync(() -> settled(() -> post(target, "")));
+        work().complete("paid");
+        assertThat(retry.get().body()).isEqualTo("paid");
+    }
+
+    private Socket open(String path, String... headers) throws IOException {
+        Socket client = new Socket(InetAddress.getLoopbackAddress(), port(application));
+        client.setSoTimeout(30_000);
+        String head = "POST " + path + " HTTP/1.1\r\nHost: 127.0.0.1\r\n" + String.join("\r\n", headers) + "\r\n\r\n";
+        client.getOutputStream().write(head.getBytes(US_ASCII));
+        return client;
     }
 
     @Test
-    void aClientThatGoesAndComesAgainGetsTheFirstAnswer() throws Exception {
-        int before = payments.count();
-        goAwayFrom("/late/k", "k-1");
-        payments.late().get("k").complete("paid for nobody");
-        Awaitility.await().until(() -> post("/late/k", "k-1", "").statusCode() != 409);
-        assertThat(post("/late/k", "k-1", "").body()).isEqualTo("paid for nobody");
-        assertThat(payments.count()).isEqualTo(before + 1);
-    }
-
-    /** Returns when the handler works for a client that is not there any more, and the server has had time to notice. */
-    private void goAwayFrom(String path, String key) throws IOException {
-        URI server = request("/").build().uri();
-        try (Socket client = new Socket(server.getHost(), server.getPort())) {
-            String head =
-                    "POST " + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\nIdempotency-Key: " + key;
-            client.getOutputStream().write((head + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
-            Awaitility.await().until(() -> payments.late().containsKey(path.substring(6)));
+    void aClientThatHangsUpDuringTheClaimLeavesNoKeyStuck() throws Exception {
+        for (int i = 0; i < 20; i++)
+            open("/pay/" + name, "Content-Length: 0", "Idempotency-Key: quick-" + i)
+                    .close();
+        for (int i = 0; i < 20; i++) {
+            String key = "quick-" + i;
+            assertThat(settled(() -> withKey(key)).statusCode()).isEqualTo(201);
         }
-        Awaitility.await().pollDelay(Duration.ofMillis(300)).until(() -> true);
+        assertThat(runs()).isEqualTo(20);
     }
 
     @Test
     void workThatGoesOnAfterATimeoutIsNotDoneTwice() throws Exception {
-        assumeTrue(type.equals("servlet"), "WebFlux has no such timeout");
-        int before = payments.count();
-        assertThat(post("/late/l", "l-1", "").statusCode()).isEqualTo(503);
-        assertThat(post("/late/l", "l-1", "").statusCode()).isEqualTo(409);
-        assertThat(payments.count()).isEqualTo(before + 1);
+        assumeTrue(isMvc(), "WebFlux has no such timeout");
+        assertThat(post("/deferred?timeout=1", "").statusCode()).isEqualTo(503);
+        assertProblem(post("/deferred?timeout=1", ""), 409);
+        assertThat(runs()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"application/x-ndjson", "text/event-stream"})
+    void aStreamIsSentAsItComesAndReplayed(String type) throws Exception {
+        HttpResponse<InputStream> first =
+                CLIENT.send(keyed("/stream", "", "Accept", type).build(), HttpResponse.BodyHandlers.ofInputStream());
+        String streamed;
+        try (InputStream events = first.body()) {
+            int begin = events.read();
+            assertProblem(post("/stream", "", "Accept", type), 409);
+            work().complete("end");
+            streamed = (char) begin + new String(events.readAllBytes(), UTF_8);
+        }
+        HttpResponse<String> again = post("/stream", "", "Accept", type);
+        assertThat(again.body()).isEqualTo(streamed).contains("{\"number\":1}", "{\"number\":2}");
+        assertThat(again.headers().firstValue("Content-Type"))
+                .isEqualTo(first.headers().firstValue("Content-Type"));
+        assertThat(runs()).isEqualTo(1);
     }
 
     @Test
-    void whatFailedIsCarriedOutAgain() throws Exception {
-        assertThat(post("/fails/d", "d-1", "").statusCode()).isEqualTo(500);
-        HttpResponse<String> again = post("/fails/d", "d-1", "");
-        assertThat(again.statusCode()).isEqualTo(200);
-        assertThat(post("/fails/d", "d-1", "").body()).isEqualTo(again.body());
-        assertThat(post("/busy/e", "e-1", "").statusCode()).isEqualTo(409);
-        assertThat(post("/busy/e", "e-1", "").statusCode()).isEqualTo(200);
+    void aStreamGoesOnWithoutItsClient() throws Exception {
+        String[] accept = {"Accept", "application/x-ndjson"};
+        try (Socket client =
+                open("/stream/" + name, "Content-Length: 0", "Idempotency-Key: k", String.join(": ", accept))) {
+            assertThat(client.getInputStream().read()).isPositive();
+            client.setSoLinger(true, 0);
+        }
+        if (!isMvc()) await().until(() -> Shop.GONE.containsKey(name));
+        work().complete("end");
+        assertThat(settled(() -> post("/stream", "", accept)).body()).isEqualTo("{\"number\":1}\n{\"number\":2}\n");
+        assertThat(runs()).isEqualTo(1);
     }
 
     @Test
-    void formsAreComparedByTheirFields() throws Exception {
-        String first = form("item=book&count=2", "f-1").body();
-        assertThat(first).startsWith("book x 2");
-        assertThat(form("count=2&item=book", "f-1").body()).isEqualTo(first);
-        assertThat(form("item=book&count=3", "f-1").statusCode()).isEqualTo(422);
-    }
-
-    private HttpResponse<String> form(String body, String key) throws Exception {
-        return CLIENT.send(
-                request("/form")
-                        .header("Idempotency-Key", key)
-                        .header("Content-Type", "application/x-www-form-urlencoded")
-                        .POST(HttpRequest.BodyPublishers.ofString(body))
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+    void aStreamThatFailsFreesItsKey() throws Exception {
+        String[] accept = {"Accept", "application/x-ndjson"};
+        assertThat(post("/fails-stream", "", accept).body()).isEqualTo("denied");
+        assertThat(post("/fails-stream", "", accept).body()).contains("{\"number\":2}");
     }
 
     @Test
-    void anAnswerWithoutABodyIsKeptToo() throws Exception {
-        assertThat(post("/void", "g-1", "").statusCode()).isEqualTo(204);
-        int before = payments.count();
-        HttpResponse<String> again = post("/void", "g-1", "");
-        assertThat(again.statusCode()).isEqualTo(204);
-        assertThat(again.headers().firstValue("Idempotent-Replayed")).hasValue("true");
-        assertThat(payments.count()).isEqualTo(before);
+    void aGetIsGuardedToo() throws Exception {
+        HttpResponse<String> first = send(keyed("/pay", "").GET());
+        assertReplays(send(keyed("/pay", "").GET()), first);
     }
 
     @Test
-    void aboveTheLimitAClientHearsWhenToComeAgain() throws Exception {
-        HttpRequest search = request("/search/h").GET().build();
-        assertThat(CLIENT.send(search, HttpResponse.BodyHandlers.ofString()).statusCode())
-                .isEqualTo(200);
-        HttpResponse<String> refused = CLIENT.send(search, HttpResponse.BodyHandlers.ofString());
-        assertThat(refused.statusCode()).isEqualTo(429);
-        assertThat(Integer.parseInt(refused.headers().firstValue("Retry-After").orElseThrow()))
-                .isBetween(3500, 3600);
-        assertThat(CLIENT.send(request("/search/i").GET().build(), HttpResponse.BodyHandlers.ofString())
-                        .statusCode())
-                .isEqualTo(200);
+    void aResponseThatIsTooLargeIsSentOnce() throws Exception {
+        assertThat(post("/large", "").body()).hasSize(1 << 20);
+        assertProblem(settled(() -> post("/large", "")), 409);
+        assertThat(runs()).isEqualTo(1);
+    }
+
+    // Who gets a replay, and for which request
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/secured", "/scoped"})
+    void aReplayComesAfterInterceptorsAndMethodSecurity(String path) throws Exception {
+        HttpResponse<String> first = post(path, "", "X-Role", "PAYER");
+        assertThat(post(path, "", "X-Role", "GUEST").statusCode()).isEqualTo(403);
+        assertThat(post(path, "", "X-Role", "PAYER", "X-Stranger", "yes").statusCode())
+                .isEqualTo(401);
+        assertReplays(post(path, "", "X-Role", "PAYER"), first);
+        assertThat(first.body()).isEqualTo("receipt 1");
     }
 
     @Test
-    void whileNobodyCanTellNothingIsCarriedOut() throws Exception {
-        TestServer redis = application.getBean(TestServer.class);
+    void eachScopeHasKeysOfItsOwn() throws Exception {
+        for (int i = 0; i < 2; i++) {
+            assertThat(post("/tenant", "", "X-Tenant", "one").body()).isEqualTo("run 1");
+            assertThat(post("/tenant", "other", "X-Tenant", "two").body()).isEqualTo("run 2");
+        }
+        assertProblem(post("/tenant", ""), 400);
+    }
+
+    @Test
+    void eachApplicationHasKeysOfItsOwn() throws Exception {
+        URI there = URI.create("http://127.0.0.1:" + port(bank) + "/maybe/" + name);
+        for (int i = 0; i < 2; i++) {
+            assertThat(post("/maybe", "").body()).isEqualTo("run 1");
+            assertThat(send(keyed("/maybe", "").uri(there)).body()).isEqualTo("run 2");
+        }
+    }
+
+    @Test
+    void aKeyBelongsToOneQueryAndBody() throws Exception {
+        HttpResponse<String> first = post("/pay?to=ada&amount=1", "euro");
+        assertReplays(post("/pay?amount=1&to=%61da", "euro"), first);
+        assertProblem(post("/pay?to=ada&amount=1000", "euro"), 422);
+        assertProblem(post("/pay?to=ada&amount=1", "dollar"), 422);
+        assertThat(runs()).isEqualTo(1);
+        assertThat(post("/maybe", "").body()).as("another path").isEqualTo("run 2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/form", "/field"})
+    void formsAreComparedByTheirFields(String path) throws Exception {
+        HttpResponse<String> first = post(path, "item=b%C3%BCcher&count=2", FORM);
+        assertThat(first.body()).startsWith("bücher");
+        assertReplays(post(path, "count=2&item=b%C3%BCcher", FORM), first);
+        assertReplays(send(keyed(path, "count=2&item=b%C3%BCcher", FORM).header("X-Parse-Form", "yes")), first);
+        assertProblem(post(path, "item=b%C3%BCcher&count=3", FORM), 422);
+    }
+
+    private HttpResponse<String> upload(String path, String... files) throws Exception {
+        String boundary = UUID.randomUUID().toString();
+        StringBuilder body = new StringBuilder();
+        for (String file : files)
+            body.append("--" + boundary
+                    + "\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a.txt\"\r\n\r\n" + file + "\r\n");
+        return post(
+                path, body + "--" + boundary + "--\r\n", "Content-Type", "multipart/form-data; boundary=" + boundary);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/upload", "/events"})
+    void uploadsAreComparedByTheirContent(String path) throws Exception {
+        assumeTrue(!isMvc() || path.equals("/upload"));
+        HttpResponse<String> first = upload(path, "one");
+        assertThat(first.body()).isEqualTo("one, run 1");
+        assertReplays(upload(path, "one"), first);
+        assertProblem(upload(path, "two"), 422);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a\nX-Other: b", "a\r\n\r\nb", "100% a+b"})
+    void aHeaderValueStaysOneValue(String note) throws Exception {
+        HttpResponse<String> first = post("/note", note);
+        HttpResponse<String> again = post("/note", note);
+        // Netty refuses a line break when the first response is written.
+        if (isMvc() || !note.contains("\n")) assertReplays(again, first);
+        else assertThat(again.statusCode()).isEqualTo(first.statusCode());
+        assertThat(again.headers().firstValue("X-Other")).isEmpty();
+        assertThat(runs()).isEqualTo(1);
+    }
+
+    private static String sha256(String text) throws Exception {
+        return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
+    }
+
+    private String legacyKey(String path, String query) throws Exception {
+        return "http:" + sha256("POST\n" + path + "/" + name + query + "\n\nk");
+    }
+
+    private static String legacyEntry(String request) throws Exception {
+        return sha256(request) + "\n201\nContent-Type:text/plain\nLocation:/a%20b\nX-Note:a\n\nb\n\n"
+                + Base64.getEncoder().encodeToString("paid before".getBytes(UTF_8));
+    }
+
+    @Test
+    void responsesOfOlderVersionsAreReplayed() throws Exception {
+        olderVersion.once(legacyKey("/pay", "?b=1&a=2"), () -> legacyEntry("euro"));
+        olderVersion.once(
+                legacyKey("/form", ""),
+                () -> legacyEntry(isMvc() ? "count=[2]\nitem=[book]\n" : "{count=[2], item=[book]}"));
+        olderVersion.once(legacyKey("/upload", ""), () -> legacyEntry(isMvc() ? "file a.txt 3\n" : "[file a.txt]"));
+        olderVersion.once(legacyKey("/maybe", ""), () -> null);
+        for (HttpResponse<String> replay : List.of(
+                post("/pay?b=1&a=2", "euro"), post("/form", "item=book&count=2", FORM), upload("/upload", "one"))) {
+            assertThat(replay.statusCode()).isEqualTo(201);
+            assertThat(replay.body()).isEqualTo("paid before");
+            assertThat(replay.headers().firstValue("Location")).hasValue("/a%20b");
+        }
+        assertProblem(post("/pay?b=1&a=2", "dollar"), 422);
+        assertProblem(post("/maybe", ""), 409);
+        assertThat(runs()).isZero();
+    }
+
+    @Test
+    void aRetryCrossesARollingDeploymentInBothDirections() throws Exception {
+        olderVersion.once(legacyKey("/pay", ""), () -> {
+            assertProblem(post("/pay", "euro"), 409);
+            return legacyEntry("euro");
+        });
+        assertThat(settled(() -> post("/pay", "euro")).body()).isEqualTo("paid before");
+        assertThat(post("/maybe", "euro").body()).isEqualTo("run 1");
+        List<String> lines = olderVersion
+                .once(legacyKey("/maybe", ""), () -> "paid again")
+                .lines()
+                .toList();
+        assertThat(lines)
+                .startsWith(sha256("euro"))
+                .endsWith("", Base64.getEncoder().encodeToString("run 1".getBytes(UTF_8)));
+        assertThat(Integer.parseInt(lines.get(1))).isEqualTo(200);
+    }
+
+    // Nothing else changes
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/order", "/alias", "/redirect"})
+    void forwardsAndRedirectsAreGuarded(String path) throws Exception {
+        assumeTrue(isMvc());
+        HttpResponse<String> first = post(path, "euro");
+        assertThat(first.body() + first.headers().firstValue("Location").orElse(""))
+                .containsAnyOf("danke schön", "receipt 1 for euro", "/orders/1");
+        assertReplays(post(path, "euro"), first);
+        assertThat(runs()).isEqualTo(1);
+    }
+
+    @Test
+    void aHandlerReadsTheBytesOfAForm() throws Exception {
+        assertThat(post("/signed", "b=%31&a", FORM).body()).isEqualTo("b=%31&a, run 1");
+        assertProblem(post("/signed", "b=2&a", FORM), 422);
+    }
+
+    @Test
+    void theLimitsOfTheApplicationApply() throws Exception {
+        if (isMvc())
+            assertThat(upload("/upload", "x".repeat(2000)).statusCode()).isEqualTo(413);
+        else {
+            HttpResponse<String> refused = post("/pay", "x".repeat(5000));
+            assertThat(refused.statusCode()).isEqualTo(413);
+            assertThat(refused.body()).doesNotContain("Idempotency-Key");
+            assertThat(upload("/upload", "1", "2", "3").body()).doesNotContain("Idempotency-Key", "run");
+        }
+        assertThat(runs()).isZero();
+    }
+
+    @Test
+    void aBodyAboveTheLimitIsRefusedBeforeItIsRead() throws Exception {
+        try (Socket client = open("/pay/" + name, "Content-Length: 20000000", "Idempotency-Key: k")) {
+            assertThat(new BufferedReader(new InputStreamReader(client.getInputStream(), US_ASCII)).readLine())
+                    .contains(" 413");
+        }
+    }
+
+    @Test
+    void refusalsAndReplaysCarryCorsHeaders() throws Exception {
+        String[] origin = {"Origin", "http://localhost:1"};
+        post("/pay", "euro");
+        HttpResponse<String> withoutKey = send(request("/pay", "euro", origin));
+        assertProblem(withoutKey, 400);
+        assertThat(withoutKey.body()).contains("\"title\":\"Bad Request\"");
+        for (HttpResponse<String> each :
+                List.of(withoutKey, post("/pay", "euro", origin), post("/pay", "dollar", origin)))
+            assertThat(each.headers().allValues("Access-Control-Allow-Origin")).containsExactly("*");
+    }
+
+    @Test
+    void anOptionalKeyMayBeMissing() throws Exception {
+        assertThat(send(request("/maybe", "")).body()).isEqualTo("run 1");
+        assertThat(send(request("/maybe", "")).body()).isEqualTo("run 2");
+    }
+
+    @Test
+    void theHeaderIsAStructuredField() throws Exception {
+        HttpResponse<String> first = withKey("a\\b");
+        assertReplays(withKey("\"a\\\\b\""), first);
+        assertReplays(withKey("\"a\\\\b\"; v=1;note=\"x;y\";flag"), first);
+        assertThat(withKey("\"two \\\"words\\\"\"").statusCode()).isEqualTo(201);
+        for (String bad : List.of(
+                "two words", "\"open", "\"\"", "\"a\"b\"", "\"a\\b\"", "\"a\", \"b\"", "\"a\";V", "x".repeat(256)))
+            assertProblem(withKey(bad), 400);
+        assertProblem(post("/pay", "", "Idempotency-Key", "second"), 400);
+        assertThat(runs()).isEqualTo(2);
+    }
+
+    @Test
+    void whileRedisIsDownNothingRuns() throws Exception {
         redis.outage(Duration.ofHours(1));
-        int before = payments.count();
-        assertThat(post("/pay", "i-1", "7 euros").statusCode()).isEqualTo(503);
-        assertThat(payments.count()).isEqualTo(before);
-        redis.outage(Duration.ZERO);
-        assertThat(post("/pay", "i-1", "7 euros").statusCode()).isEqualTo(201);
+        try {
+            var limited = CLIENT.sendAsync(
+                    HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port(application) + "/search?user=" + name))
+                            .build(),
+                    HttpResponse.BodyHandlers.ofString());
+            assertProblem(post("/pay", "euro"), 503);
+            assertProblem(limited.get(), 503);
+        } finally {
+            redis.outage(Duration.ZERO);
+        }
+        assertThat(post("/pay", "euro").body()).isEqualTo("receipt 1 for euro");
+    }
+
+    // Rate limits
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/search", "/forgiving/search", "/forgiving/search-mono"})
+    void the429SurvivesTheCatchAllHandlerOfAController(String path) throws Exception {
+        assertThat(get(path + "?user=" + name).body()).isEqualTo("found");
+        HttpResponse<String> refused = get(path + "?user=" + name);
+        assertProblem(refused, 429);
+        assertThat(Integer.parseInt(refused.headers().firstValue("Retry-After").orElseThrow()))
+                .isBetween(3000, 3600);
     }
 
     @Test
-    void whatCannotBeKeptStopsTheStart() {
-        assertThatThrownBy(() -> run(Streaming.class).close())
-                .hasMessageContaining("@Idempotent on ")
-                .hasMessageContaining("written bit by bit");
+    void the429SurvivesCatchAllAdviceButNotAHandlerThatNamesIt() throws Exception {
+        assertProblem(get("/service"), 429);
+        assertThat(get("/own").body()).isEqualTo("found");
+        assertThat(get("/own").body()).isEqualTo("slow down");
     }
 
-    @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration
-    static class Shop {
-
-        @Bean
-        TestServer redis() {
-            return TestServer.start();
-        }
-
-        @Bean
-        Holdfast holdfast(TestServer server) {
-            return server.holdfast();
-        }
-
-        @Bean
-        Payments payments() {
-            return new Payments();
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @EnableAutoConfiguration
-    static class Streaming {
-
-        @Bean
-        Holdfast holdfast() {
-            return Holdfast.inMemory();
-        }
-
-        @Bean
-        Stream stream() {
-            return new Stream();
-        }
-    }
-
-    @RestController
-    static class Stream {
-
-        @PostMapping("/events")
-        @Idempotent
-        SseEmitter events() {
-            return new SseEmitter();
-        }
-    }
-
-    record Order(String item, int count) {}
-
-    @RestController
-    static class Payments {
-
-        private final AtomicInteger count = new AtomicInteger();
-        private final Map<String, CompletableFuture<String>> late = new ConcurrentHashMap<>();
-        private final Map<String, Boolean> tried = new ConcurrentHashMap<>();
-
-        Map<String, CompletableFuture<String>> late() {
-            return late;
-        }
-
-        int count() {
-            return count.get();
-        }
-
-        @PostMapping("/pay")
-        @Idempotent
-        ResponseEntity<String> pay(@RequestBody String amount) {
-            int number = count.incrementAndGet();
-            return ResponseEntity.created(URI.create("/payments/" + number))
-                    .body("receipt " + number + " for " + amount);
-        }
-
-        @PostMapping("/maybe")
-        @Idempotent(required = false)
-        String maybe(@RequestBody String text) {
-            return text + count.incrementAndGet();
-        }
-
-        @PostMapping("/late/{name}")
-        @Idempotent
-        CompletableFuture<String> late(@PathVariable("name") String name) {
-            count.incrementAndGet();
-            return late.computeIfAbsent(name, absent -> new CompletableFuture<>());
-        }
-
-        @PostMapping("/fails/{name}")
-        @Idempotent
-        String fails(@PathVariable("name") String name) {
-            if (tried.put(name, true) == null) throw new IllegalStateException("the first time fails");
-            return "done " + count.incrementAndGet();
-        }
-
-        @PostMapping("/busy/{name}")
-        @Idempotent
-        ResponseEntity<String> busy(@PathVariable("name") String name) {
-            return ResponseEntity.status(tried.put(name, true) == null ? 409 : 200)
-                    .body("x");
-        }
-
-        @PostMapping("/form")
-        @Idempotent
-        String form(@ModelAttribute Order order) {
-            return order.item() + " x " + order.count() + ", number " + count.incrementAndGet();
-        }
-
-        @PostMapping("/void")
-        @Idempotent
-        @ResponseStatus(HttpStatus.NO_CONTENT)
-        void nothing() {
-            count.incrementAndGet();
-        }
-
-        @GetMapping("/search/{user}")
-        @RateLimited(value = "search:#{#user}", limit = 1, per = "1h")
-        public String search(@PathVariable("user") String user) {
-            return "found";
+    @Test
+    void aLimitTakesAnyTextInItsName() throws Exception {
+        for (String user : Stream.of("a\nb", "a\tb", "x".repeat(600), "x".repeat(601), " ", "")
+                .map(each -> URLEncoder.encode(each, UTF_8))
+                .toList()) {
+            assertThat(get("/search?user=" + user).statusCode()).as(user).isEqualTo(200);
+            assertThat(get("/search?user=" + user).statusCode()).as(user).isEqualTo(429);
         }
     }
 }

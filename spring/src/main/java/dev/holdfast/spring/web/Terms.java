@@ -1,0 +1,44 @@
+package dev.holdfast.spring.web;
+
+import dev.holdfast.counter.idempotency.IdempotencyGuard;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the annotation of one handler asks for, and how its keys are formed.
+ *
+ * @param application keeps the keys of applications on one Redis apart
+ */
+record Terms(boolean required, String application, KeyScope scope, IdempotencyGuard<String> guard) {
+
+    /**
+     * What both web stacks know of a request.
+     *
+     * @param path as it was sent, like the query
+     * @param user empty if there is no principal
+     */
+    record Request(
+            String method,
+            String path,
+            @Nullable String query,
+            String user,
+            Map<String, String> headers,
+            Map<String, Object> attributes) {}
+
+    CompletableFuture<Attempt> begin(IdempotencyKey key, Request request, Fingerprint body) {
+        String scoped = scope.evaluate(request);
+        if (scoped == null) return CompletableFuture.completedFuture(Attempt.refused(Problem.NO_SCOPE));
+        String name = Fingerprint.ofAll(
+                List.of(application, scoped, request.method(), request.path(), request.user(), key.value()));
+        String target = request.path() + (request.query() == null ? "" : '?' + request.query());
+        String legacyName =
+                Fingerprint.digest(String.join("\n", request.method(), target, request.user(), key.legacy()));
+        // ISO 8859-1 maps each byte to a character of its own, whatever the client's encoding is.
+        String query = Fingerprint.ofFields(Fingerprint.fields(request.query(), StandardCharsets.ISO_8859_1));
+        Fingerprint whole = new Fingerprint(Fingerprint.ofAll(List.of(query, body.value())), body.legacy());
+        return Attempt.begin(guard, "http:scoped:" + name, "http:" + legacyName, whole);
+    }
+}

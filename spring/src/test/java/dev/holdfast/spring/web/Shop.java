@@ -1,0 +1,624 @@
+package dev.holdfast.spring.web;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.holdfast.spring.Idempotent;
+import dev.holdfast.spring.RateLimited;
+import dev.holdfast.spring.RateLimitedException;
+import jakarta.servlet.AsyncContext;
+import jakarta.servlet.AsyncEvent;
+import jakarta.servlet.AsyncListener;
+import jakarta.servlet.Filter;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.reactor.netty.NettyReactiveWebServerFactory;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Scope;
+import org.springframework.context.annotation.ScopedProxyMode;
+import org.springframework.core.annotation.Order;
+import org.springframework.core.io.buffer.DataBufferUtils;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.ResponseEntity;
+import org.springframework.http.codec.multipart.FilePart;
+import org.springframework.http.codec.multipart.PartEvent;
+import org.springframework.security.access.AccessDeniedException;
+import org.springframework.security.access.prepost.PostAuthorize;
+import org.springframework.security.access.prepost.PreAuthorize;
+import org.springframework.security.authentication.TestingAuthenticationToken;
+import org.springframework.security.config.annotation.method.configuration.EnableMethodSecurity;
+import org.springframework.security.config.annotation.method.configuration.EnableReactiveMethodSecurity;
+import org.springframework.security.core.Authentication;
+import org.springframework.security.core.context.ReactiveSecurityContextHolder;
+import org.springframework.security.core.context.SecurityContextHolder;
+import org.springframework.stereotype.Controller;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionSystemException;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.util.StringUtils;
+import org.springframework.web.bind.annotation.CrossOrigin;
+import org.springframework.web.bind.annotation.ExceptionHandler;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.ModelAttribute;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.bind.annotation.RequestPart;
+import org.springframework.web.bind.annotation.ResponseBody;
+import org.springframework.web.bind.annotation.ResponseStatus;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.bind.annotation.RestControllerAdvice;
+import org.springframework.web.context.request.async.DeferredResult;
+import org.springframework.web.multipart.MultipartFile;
+import org.springframework.web.server.ServerWebExchange;
+import org.springframework.web.server.WebFilter;
+import org.springframework.web.servlet.HandlerInterceptor;
+import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
+import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** The application of the web tests, on Tomcat or on Netty. Each test counts its own runs, by a name in the path. */
+@Configuration(proxyBeanMethods = false)
+@EnableAutoConfiguration
+@EnableTransactionManagement
+class Shop {
+
+    static final Map<String, Integer> RUNS = new ConcurrentHashMap<>();
+    static final Map<String, CompletableFuture<String>> LATE = new ConcurrentHashMap<>();
+
+    /** The names of the requests whose client is known to have gone. */
+    static final Map<String, Boolean> GONE = new ConcurrentHashMap<>();
+
+    /** The names of the servlet requests that wait for their result. */
+    static final Map<String, Boolean> ASYNC = new ConcurrentHashMap<>();
+
+    static int run(String name) {
+        return RUNS.merge(name, 1, Integer::sum);
+    }
+
+    static CompletableFuture<String> late(String name) {
+        CompletableFuture<String> result = new CompletableFuture<>();
+        run(name);
+        LATE.put(name, result);
+        return result;
+    }
+
+    static String failsOnce(String name) {
+        if (run(name) == 1) throw new IllegalStateException("the first run fails");
+        return "done";
+    }
+
+    static Authentication caller(String role) {
+        return new TestingAuthenticationToken("ada", "", "ROLE_" + role);
+    }
+
+    @Bean
+    FailingCommits transactionManager() {
+        return new FailingCommits();
+    }
+
+    record Item(String item, int count) {}
+
+    record Receipt(int number) {}
+
+    /** As an entity with a lazy field, after its transaction. */
+    public static class Lazy {
+
+        public String getCustomer() {
+            throw new IllegalStateException("no session");
+        }
+    }
+
+    @RestController
+    @CrossOrigin
+    static class Payments {
+
+        @RequestMapping("/pay/{name}")
+        @Idempotent
+        ResponseEntity<String> pay(@PathVariable("name") String name, @RequestBody(required = false) String amount) {
+            int number = run(name);
+            return ResponseEntity.created(URI.create("/payments/a%20" + number))
+                    .body("receipt " + number + " for " + amount);
+        }
+
+        @PostMapping("/maybe/{name}")
+        @Idempotent(required = false)
+        String maybe(@PathVariable("name") String name) {
+            return "run " + run(name);
+        }
+
+        @PostMapping("/tenant/{name}")
+        @Idempotent(scope = "#{#headers['x-TENANT']}")
+        String tenant(@PathVariable("name") String name) {
+            return "run " + run(name);
+        }
+
+        @PostMapping("/late/{name}")
+        @Idempotent
+        CompletableFuture<String> later(@PathVariable("name") String name) {
+            return late(name);
+        }
+
+        @PostMapping("/fails/{name}")
+        @Idempotent
+        String fails(@PathVariable("name") String name) {
+            return failsOnce(name);
+        }
+
+        @PostMapping("/fails-mono/{name}")
+        @Idempotent
+        Mono<String> failsMono(@PathVariable("name") String name) {
+            return Mono.fromSupplier(() -> failsOnce(name));
+        }
+
+        @PostMapping("/fails-entity/{name}")
+        @Idempotent
+        ResponseEntity<Mono<String>> failsEntity(@PathVariable("name") String name) {
+            return ResponseEntity.ok(Mono.fromSupplier(() -> failsOnce(name)));
+        }
+
+        @PostMapping("/fails-future/{name}")
+        @Idempotent
+        CompletableFuture<String> failsFuture(@PathVariable("name") String name) {
+            return CompletableFuture.supplyAsync(() -> failsOnce(name));
+        }
+
+        @PostMapping("/declined/{name}")
+        @Idempotent
+        ResponseEntity<String> declined(@PathVariable("name") String name) {
+            return ResponseEntity.status(402).body("declined " + run(name));
+        }
+
+        @PostMapping("/lazy/{name}")
+        @Idempotent
+        Lazy lazy(@PathVariable("name") String name) {
+            run(name);
+            return new Lazy();
+        }
+
+        @PostMapping("/lazy-mono/{name}")
+        @Idempotent
+        Mono<Lazy> lazyMono(@PathVariable("name") String name) {
+            return Mono.fromSupplier(() -> lazy(name));
+        }
+
+        @PostMapping("/receipt/{name}")
+        @Idempotent
+        Receipt receipt(
+                @PathVariable("name") String name, @RequestParam(name = "count", defaultValue = "1") int count) {
+            return new Receipt(run(name) * count);
+        }
+
+        @PostMapping("/stream/{name}")
+        @Idempotent
+        Flux<Receipt> stream(@PathVariable("name") String name) {
+            return Flux.just(new Receipt(1))
+                    .concatWith(Mono.fromFuture(late(name)).map(done -> new Receipt(2)));
+        }
+
+        @PostMapping("/fails-stream/{name}")
+        @Idempotent
+        Flux<Receipt> failsStream(@PathVariable("name") String name) {
+            return run(name) == 1 ? Flux.error(new AccessDeniedException("not yet")) : Flux.just(new Receipt(2));
+        }
+
+        @PostMapping("/form/{name}")
+        @Idempotent
+        String form(@PathVariable("name") String name, @ModelAttribute Item order) {
+            return order.item() + " x " + order.count() + ", run " + run(name);
+        }
+
+        @PostMapping("/void/{name}")
+        @Idempotent
+        @ResponseStatus(HttpStatus.NO_CONTENT)
+        void nothing(@PathVariable("name") String name) {
+            run(name);
+        }
+
+        @PostMapping("/large/{name}")
+        @Idempotent
+        String large(@PathVariable("name") String name) {
+            return Integer.toString(run(name)).repeat(1 << 20);
+        }
+
+        @PostMapping("/note/{name}")
+        @Idempotent
+        ResponseEntity<String> note(@PathVariable("name") String name, @RequestBody String note) {
+            run(name);
+            return ResponseEntity.ok().header("X-Note", note).body("noted");
+        }
+    }
+
+    /** No subclass can be made of it. */
+    @RestController
+    static final class Unproxyable {
+
+        @PostMapping("/final/fails/{name}")
+        @Idempotent
+        String fails(@PathVariable("name") String name) {
+            return failsOnce(name);
+        }
+
+        @PostMapping("/final/fails-mono/{name}")
+        @Idempotent
+        Mono<String> failsMono(@PathVariable("name") String name) {
+            return Mono.fromSupplier(() -> failsOnce(name));
+        }
+
+        @PostMapping("/final/lazy/{name}")
+        @Idempotent
+        Lazy lazy(@PathVariable("name") String name) {
+            run(name);
+            return new Lazy();
+        }
+    }
+
+    /** Its proxy stands for another object in each request, which has a proxy of its own. */
+    @RestController
+    @Scope(scopeName = "prototype", proxyMode = ScopedProxyMode.TARGET_CLASS)
+    static class Scoped {
+
+        @PostMapping("/scoped/{name}")
+        @Idempotent
+        @PreAuthorize("hasRole('PAYER')")
+        Mono<String> secured(@PathVariable("name") String name) {
+            return Mono.just("receipt " + run(name));
+        }
+    }
+
+    /** Answers 200 to every exception. */
+    @RestController
+    static class Forgiving {
+
+        @PostMapping("/forgiving/fails/{name}")
+        @Idempotent
+        String fails(@PathVariable("name") String name) {
+            return failsOnce(name);
+        }
+
+        @PostMapping("/forgiving/late/{name}")
+        @Idempotent
+        CompletableFuture<String> later(@PathVariable("name") String name) {
+            return late(name);
+        }
+
+        @GetMapping("/forgiving/search")
+        @RateLimited(value = "forgiving:#{#user}", limit = 1, per = "1h")
+        String search(@RequestParam("user") String user) {
+            return "found";
+        }
+
+        @GetMapping("/forgiving/search-mono")
+        @RateLimited(value = "forgiving-mono:#{#user}", limit = 1, per = "1h")
+        Mono<String> searchMono(@RequestParam("user") String user) {
+            return Mono.just("found");
+        }
+
+        @ExceptionHandler(Exception.class)
+        String sorry() {
+            run("sorry");
+            return "sorry";
+        }
+    }
+
+    /** Has a proxy of its own. */
+    @RestController
+    static class Advised {
+
+        @PostMapping("/secured/{name}")
+        @Idempotent
+        @PreAuthorize("hasRole('PAYER')")
+        Mono<String> secured(@PathVariable("name") String name) {
+            return Mono.just("receipt " + run(name));
+        }
+
+        @PostMapping("/denied-after/{name}")
+        @Idempotent
+        @PostAuthorize("false")
+        Mono<String> deniedAfter(@PathVariable("name") String name) {
+            return Mono.just("receipt " + run(name));
+        }
+
+        @PostMapping("/fails-commit/{name}")
+        @Idempotent
+        @Transactional
+        String commit(@PathVariable("name") String name) {
+            FailingCommits.FAILS.set(run(name) == 1);
+            return "done";
+        }
+
+        @PostMapping("/limited/{name}")
+        @Idempotent
+        @RateLimited(value = "limited:#{#name}", limit = 1, per = "1h")
+        String limited(@PathVariable("name") String name) {
+            return "receipt " + run(name);
+        }
+
+        @GetMapping("/search")
+        @RateLimited(value = "search:#{#user}", limit = 1, per = "1h")
+        String search(@RequestParam("user") String user) {
+            return "found";
+        }
+    }
+
+    @RestController
+    static class Services {
+
+        /** As if a service behind the controller were limited. */
+        @GetMapping("/service")
+        String service() {
+            throw new RateLimitedException("service", Duration.ofSeconds(3));
+        }
+    }
+
+    @RestController
+    static class OwnRefusal {
+
+        @GetMapping("/own")
+        @RateLimited(value = "own", limit = 1, per = "1h")
+        String search() {
+            return "found";
+        }
+
+        @ExceptionHandler(RateLimitedException.class)
+        String slowDown() {
+            return "slow down";
+        }
+    }
+
+    @RestControllerAdvice(assignableTypes = Services.class)
+    static class CatchAll {
+
+        @ExceptionHandler(Exception.class)
+        String sorry() {
+            return "sorry";
+        }
+    }
+
+    @RestControllerAdvice
+    static class Errors {
+
+        @ExceptionHandler(AccessDeniedException.class)
+        ResponseEntity<String> denied() {
+            return ResponseEntity.status(403).body("denied");
+        }
+    }
+
+    static final class FailingCommits extends AbstractPlatformTransactionManager {
+
+        private static final long serialVersionUID = 1L;
+        static final ThreadLocal<Boolean> FAILS = ThreadLocal.withInitial(() -> false);
+
+        @Override
+        protected Object doGetTransaction() {
+            return new Object();
+        }
+
+        @Override
+        protected void doBegin(Object transaction, TransactionDefinition definition) {}
+
+        @Override
+        protected void doCommit(DefaultTransactionStatus status) {
+            if (FAILS.get()) throw new TransactionSystemException("a deferred constraint is violated");
+        }
+
+        @Override
+        protected void doRollback(DefaultTransactionStatus status) {}
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+    @EnableMethodSecurity
+    static class Mvc implements WebMvcConfigurer {
+
+        @Bean
+        Filter login() {
+            return (request, response, chain) -> {
+                SecurityContextHolder.getContext()
+                        .setAuthentication(caller(((HttpServletRequest) request).getHeader("X-Role")));
+                try {
+                    chain.doFilter(request, response);
+                } finally {
+                    SecurityContextHolder.clearContext();
+                }
+            };
+        }
+
+        /** Listens to the container itself, ahead of all other listeners. */
+        @Bean
+        FilterRegistrationBean<Filter> departures() {
+            Filter filter = (request, response, chain) -> {
+                String name = StringUtils.getFilename(((HttpServletRequest) request).getRequestURI());
+                chain.doFilter(
+                        new HttpServletRequestWrapper((HttpServletRequest) request) {
+                            @Override
+                            public AsyncContext startAsync(ServletRequest in, ServletResponse out) {
+                                AsyncContext context = super.startAsync(in, out);
+                                context.addListener(new Departure(name));
+                                return context;
+                            }
+                        },
+                        response);
+                if (request.isAsyncStarted()) ASYNC.put(name, true);
+            };
+            FilterRegistrationBean<Filter> first = new FilterRegistrationBean<>(filter);
+            first.setOrder(0);
+            return first;
+        }
+
+        private record Departure(String name) implements AsyncListener {
+
+            @Override
+            public void onError(AsyncEvent event) {
+                GONE.put(name, true);
+            }
+
+            @Override
+            public void onComplete(AsyncEvent event) {}
+
+            @Override
+            public void onTimeout(AsyncEvent event) {}
+
+            @Override
+            public void onStartAsync(AsyncEvent event) {}
+        }
+
+        @Override
+        public void addInterceptors(InterceptorRegistry registry) {
+            registry.addInterceptor(new HandlerInterceptor() {
+                @Override
+                public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
+                    if (request.getHeader("X-Stranger") != null) response.setStatus(401);
+                    return request.getHeader("X-Stranger") == null;
+                }
+            });
+        }
+
+        @Controller
+        static class Pages {
+
+            @PostMapping("/order/{name}")
+            @Idempotent
+            String order(@PathVariable("name") String name) {
+                run(name);
+                return "forward:/thanks";
+            }
+
+            @PostMapping("/thanks")
+            void thanks(HttpServletResponse response) throws IOException {
+                response.setContentType("text/plain;charset=UTF-8");
+                response.getWriter().print("danke schön");
+            }
+
+            @PostMapping("/alias/{name}")
+            String alias(@PathVariable("name") String name) {
+                return "forward:/pay/" + name;
+            }
+
+            @PostMapping("/redirect/{name}")
+            @Idempotent
+            String redirect(@PathVariable("name") String name) {
+                return "redirect:/orders/" + run(name);
+            }
+
+            @PostMapping("/signed/{name}")
+            @Idempotent
+            @ResponseBody
+            String signed(@PathVariable("name") String name, HttpServletRequest request) throws IOException {
+                return new String(request.getInputStream().readAllBytes(), UTF_8) + ", run " + run(name);
+            }
+
+            @PostMapping("/field/{name}")
+            @Idempotent
+            @ResponseBody
+            String field(@PathVariable("name") String name, HttpServletRequest request) {
+                return request.getParameter("item") + ", run " + run(name);
+            }
+
+            @PostMapping("/upload/{name}")
+            @Idempotent
+            @ResponseBody
+            String upload(@PathVariable("name") String name, @RequestPart("file") MultipartFile file)
+                    throws IOException {
+                return new String(file.getBytes(), UTF_8) + ", run " + run(name);
+            }
+
+            @PostMapping("/deferred/{name}")
+            @Idempotent
+            @ResponseBody
+            DeferredResult<String> deferred(@PathVariable("name") String name, @RequestParam("timeout") long timeout) {
+                DeferredResult<String> result = new DeferredResult<>(timeout);
+                var unused = late(name).whenComplete((value, failure) -> {
+                    if (failure == null) result.setResult(value);
+                    else result.setErrorResult(failure);
+                });
+                return result;
+            }
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
+    @EnableReactiveMethodSecurity
+    static class WebFlux {
+
+        @Bean
+        NettyReactiveWebServerFactory netty() {
+            return new NettyReactiveWebServerFactory();
+        }
+
+        @Bean
+        WebFilter login() {
+            return (exchange, chain) -> {
+                var headers = exchange.getRequest().getHeaders();
+                if (headers.getFirst("X-Stranger") != null) {
+                    exchange.getResponse().setRawStatusCode(401);
+                    return Mono.empty();
+                }
+                Mono<?> csrf = headers.getFirst("X-Parse-Form") == null ? Mono.empty() : exchange.getFormData();
+                return csrf.then(chain.filter(exchange))
+                        .contextWrite(
+                                ReactiveSecurityContextHolder.withAuthentication(caller(headers.getFirst("X-Role"))));
+            };
+        }
+
+        @Bean
+        @Order(0)
+        WebFilter departures() {
+            return (exchange, chain) -> chain.filter(exchange)
+                    .doOnCancel(() -> GONE.put(
+                            StringUtils.getFilename(
+                                    exchange.getRequest().getPath().value()),
+                            true));
+        }
+
+        @RestController
+        static class Bodies {
+
+            @PostMapping("/signed/{name}")
+            @Idempotent
+            Mono<String> signed(@PathVariable("name") String name, ServerWebExchange exchange) {
+                return DataBufferUtils.join(exchange.getRequest().getBody())
+                        .map(body -> body.toString(UTF_8) + ", run " + run(name));
+            }
+
+            @PostMapping("/field/{name}")
+            @Idempotent
+            Mono<String> field(@PathVariable("name") String name, ServerWebExchange exchange) {
+                return exchange.getFormData().map(form -> form.getFirst("item") + ", run " + run(name));
+            }
+
+            @PostMapping("/upload/{name}")
+            @Idempotent
+            Mono<String> upload(@PathVariable("name") String name, @RequestPart("file") FilePart file) {
+                return DataBufferUtils.join(file.content())
+                        .map(content -> content.toString(UTF_8) + ", run " + run(name));
+            }
+
+            @PostMapping("/events/{name}")
+            @Idempotent
+            Mono<String> events(@PathVariable("name") String name, @RequestBody Flux<PartEvent> parts) {
+                return DataBufferUtils.join(parts.map(PartEvent::content))
+                        .map(content -> content.toString(UTF_8) + ", run " + run(name));
+            }
+        }
+    }
+}
