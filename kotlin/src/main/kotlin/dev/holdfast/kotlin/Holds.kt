@@ -47,7 +47,7 @@ public suspend fun <T> DistributedLock.withLock(block: suspend (LockLease) -> T)
 public suspend fun <T : Any> DistributedLock.tryWithLock(
     wait: Duration = Duration.ZERO,
     block: suspend (LockLease) -> T,
-): T? = holdingIfAny(tryAcquireAsync(wait.toJavaDuration()), block)
+): T? = if (wait == Duration.INFINITE) withLock(block) else holdingIfAny(tryAcquireAsync(wait.toJavaDuration()), block)
 
 /** Runs [block] while all of these locks are held. */
 public suspend fun <T> MultiLock.withLock(block: suspend (MultiLease) -> T): T =
@@ -57,7 +57,7 @@ public suspend fun <T> MultiLock.withLock(block: suspend (MultiLease) -> T): T =
 public suspend fun <T : Any> MultiLock.tryWithLock(
     wait: Duration = Duration.ZERO,
     block: suspend (MultiLease) -> T,
-): T? = holdingIfAny(tryAcquireAsync(wait.toJavaDuration()), block)
+): T? = if (wait == Duration.INFINITE) withLock(block) else holdingIfAny(tryAcquireAsync(wait.toJavaDuration()), block)
 
 /** Runs [block] while it has [permits] of this semaphore. */
 public suspend fun <T> DistributedSemaphore.withPermit(permits: Int = 1, block: suspend (PermitLease) -> T): T =
@@ -68,7 +68,9 @@ public suspend fun <T : Any> DistributedSemaphore.tryWithPermit(
     permits: Int = 1,
     wait: Duration = Duration.ZERO,
     block: suspend (PermitLease) -> T,
-): T? = holdingIfAny(tryAcquireAsync(permits, wait.toJavaDuration()), block)
+): T? =
+    if (wait == Duration.INFINITE) withPermit(permits, block)
+    else holdingIfAny(tryAcquireAsync(permits, wait.toJavaDuration()), block)
 
 private suspend fun <L : Lease, T> holdingIfAny(grant: CompletionStage<Optional<L>>, block: suspend (L) -> T): T? =
     await(grant) { it.orElse(null) }.orElse(null)?.let { holding(it, block) }

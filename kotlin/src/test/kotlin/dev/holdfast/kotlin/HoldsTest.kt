@@ -7,10 +7,12 @@ import dev.holdfast.lock.LockLease
 import dev.holdfast.lock.spi.Kind
 import java.util.concurrent.CompletionStage
 import java.util.concurrent.atomic.AtomicInteger
+import kotlin.time.Duration
 import kotlin.time.Duration.Companion.milliseconds
 import kotlin.time.Duration.Companion.minutes
 import kotlinx.coroutines.CompletableDeferred
 import kotlinx.coroutines.Dispatchers
+import kotlinx.coroutines.async
 import kotlinx.coroutines.awaitCancellation
 import kotlinx.coroutines.cancelAndJoin
 import kotlinx.coroutines.launch
@@ -52,6 +54,19 @@ class HoldsTest {
         }
         assertThat(count).isEqualTo(200)
     }
+
+    @Test
+    fun `an infinite wait lasts until the holder releases`() =
+        runBlocking<Unit> {
+            val holder = lock.acquire()
+            val waiter = async { lock.tryWithLock(Duration.INFINITE) { "entered" } }
+            while (waiter.isActive && holdfast.inspector().inspect(Kind.LOCK, "a").waiters().isEmpty()) yield()
+            holder.release()
+            assertThat(waiter.await()).isEqualTo("entered")
+            assertThat(holdfast.all("a", "b").tryWithLock(Duration.INFINITE) { "all" }).isEqualTo("all")
+            assertThat(holdfast.semaphore("s", 2).tryWithPermit(2, Duration.INFINITE) { "permits" })
+                .isEqualTo("permits")
+        }
 
     @Test
     fun `a cancelled waiter leaves the queue`() =
