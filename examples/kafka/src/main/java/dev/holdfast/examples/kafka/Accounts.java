@@ -8,43 +8,108 @@ import dev.holdfast.counter.sequence.Sequencer;
 import dev.holdfast.counter.sequence.SequencerOptions;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 
-/** Applies the payments of each account in the order of their numbers. */
+/**
+ * Applies the payments of each account in the order of their numbers. An open stream polls Redis, so a stream is open only while
+ * payments that were offered here are waiting.
+ */
 public final class Accounts implements AutoCloseable {
+
+    private static final System.Logger LOG = System.getLogger(Accounts.class.getName());
 
     private static final SequencerOptions OPTIONS = SequencerOptions.defaults()
             .withFirst(1)
             .withLease(Duration.ofSeconds(5))
             .withRetryPause(Duration.ofMillis(200));
 
+    private record Stream(
+            Sequencer<String> sequencer,
+            AtomicInteger offers,
+            ConcurrentNavigableMap<Long, CompletableFuture<Void>> waiting) {}
+
     private final Holdfast holdfast;
     private final DataSource database;
-    private final Map<String, Sequencer<String>> streams = new ConcurrentHashMap<>();
+    private final Map<String, Stream> streams = new ConcurrentHashMap<>();
+    private final ScheduledExecutorService sweeper = Executors.newSingleThreadScheduledExecutor();
 
     public Accounts(Holdfast holdfast, DataSource database) {
         this.holdfast = holdfast;
         this.database = database;
+        var unused =
+                sweeper.scheduleWithFixedDelay(() -> streams.forEach(this::sweep), 500, 500, TimeUnit.MILLISECONDS);
     }
 
-    /** Returns when the payment was applied, or waits in Redis for an earlier one. */
-    Offered offer(String account, long number, String amount) {
-        return stream(account).offer(number, amount);
+    /**
+     * Offers a payment, and returns a future that completes when it is in the database.
+     *
+     * @throws dev.holdfast.lock.HoldfastException if Redis is down or the account's buffer is full: offer the payment again
+     */
+    CompletableFuture<Void> offer(String account, long number, String amount) {
+        Stream stream = streams.compute(account, (name, open) -> {
+            Stream used = open == null ? open(name) : open;
+            used.offers().incrementAndGet();
+            return used;
+        });
+        try {
+            if (stream.sequencer().offer(number, amount) != Offered.BUFFERED)
+                return CompletableFuture.completedFuture(null);
+            return stream.waiting().computeIfAbsent(number, absent -> new CompletableFuture<>());
+        } finally {
+            stream.offers().decrementAndGet();
+        }
     }
 
-    boolean isApplied(String account, long number) {
-        return stream(account).expected() > number;
+    int openStreams() {
+        return streams.size();
     }
 
-    private Sequencer<String> stream(String account) {
-        return streams.computeIfAbsent(
-                account,
-                name -> Sequencer.on(
-                        holdfast.counters(), "account:" + name, Codec.text(), OPTIONS, paid -> apply(name, paid)));
+    private Stream open(String account) {
+        return new Stream(
+                Sequencer.on(
+                        holdfast.counters(), "account:" + account, Codec.text(), OPTIONS, paid -> apply(account, paid)),
+                new AtomicInteger(),
+                new ConcurrentSkipListMap<>());
+    }
+
+    /** Completes the payments that were applied meanwhile, by any instance, and closes the stream if it is idle. */
+    private void sweep(String account, Stream stream) {
+        try {
+            if (!stream.waiting().isEmpty()) {
+                // The database knows the position even if Redis has lost it in a failover.
+                var applied = stream.waiting().headMap(stream.sequencer().skipTo(last(account) + 1));
+                for (var next = applied.pollFirstEntry(); next != null; next = applied.pollFirstEntry())
+                    next.getValue().complete(null);
+            }
+            Stream kept = streams.computeIfPresent(
+                    account,
+                    (name, open) -> open.offers().get() == 0 && open.waiting().isEmpty() ? null : open);
+            if (kept == null) stream.sequencer().close();
+        } catch (SQLException | RuntimeException e) {
+            LOG.log(System.Logger.Level.DEBUG, "Cannot check " + account + "; the next sweep retries", e);
+        }
+    }
+
+    private long last(String account) throws SQLException {
+        try (Connection connection = database.getConnection();
+                PreparedStatement query = connection.prepareStatement("SELECT last FROM account WHERE id = ?")) {
+            query.setString(1, account);
+            try (ResultSet row = query.executeQuery()) {
+                return row.next() ? row.getLong(1) : 0;
+            }
+        }
     }
 
     /** The number stands in the same transaction: a payment that comes again changes nothing. */
@@ -62,6 +127,7 @@ public final class Accounts implements AutoCloseable {
 
     @Override
     public void close() {
-        streams.values().forEach(Sequencer::close);
+        sweeper.shutdown();
+        streams.values().forEach(stream -> stream.sequencer().close());
     }
 }
