@@ -8,5 +8,6 @@ COPY --from=build /opt/holdfast /usr/local
 COPY --from=build /src/cli/src/main/sh/prepare-start /usr/local/lib/holdfast/
 # The record of classes fits only the JVM that made it.
 RUN /usr/local/lib/holdfast/prepare-start /usr/local/lib/holdfast/holdfast.jar
-USER nobody
+# By number: Kubernetes refuses a name under runAsNonRoot.
+USER 65534:65534
 ENTRYPOINT ["holdfast"]

@@ -50,5 +50,10 @@
       <artifactId>h2</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.holdfast</groupId>
+      <artifactId>holdfast-test</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -123,7 +123,7 @@ public final class RunOnce {
      * thrown.
      *
      * @param task the job
-     * @return runs the job if no other node does, and never throws
+     * @return runs the job if no other node does, and throws only what the job throws
      */
     public Runnable asRunnable(Runnable task) {
         Check.notNull("task", task);

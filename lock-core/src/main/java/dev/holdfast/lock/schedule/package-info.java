@@ -5,13 +5,23 @@
  *
  * <pre>{@code
  * RunOnce report = RunOnce.builder(locks.lock("job:report"))
- *         .minimumHold(Duration.ofMinutes(10))
- *         .maximumHold(Duration.ofMinutes(45))
+ *         .minimumHold(Duration.ofHours(1)) // the period
  *         .build();
- * scheduler.scheduleAtFixedRate(report.asRunnable(this::writeReport), 0, 1, TimeUnit.HOURS);
+ * Runnable attempt = () -> {
+ *     try {
+ *         report.asRunnable(exports::report).run();
+ *     } catch (RuntimeException e) { // would end the schedule
+ *         LOG.log(Level.ERROR, "The report failed", e);
+ *     }
+ * };
+ * return scheduler.scheduleWithFixedDelay(attempt, 0, 1, TimeUnit.MINUTES);
  * }</pre>
  *
- * <p><b>Choosing the minimum hold.</b> Suppose that node A starts the job at noon and ends it after 5 ms, and that node
+ * <p><b>A timer that counts from its node's start</b> fires at another time on each node. So here every node tries each minute,
+ * and the minimum hold is the period: the first try after it runs the job. A run that fails is not repeated before then.
+ *
+ * <p><b>With a cron schedule</b> all nodes start the job at about the same time. Suppose that node A
+ * starts the job at noon and ends it after 5 ms, and that node
  * B's clock is three seconds late. When B starts the job, the lock would be free again, and the job would run twice.
  * Therefore the lock stays taken until the minimum hold is over, counted by the server from the moment of the grant.
  *

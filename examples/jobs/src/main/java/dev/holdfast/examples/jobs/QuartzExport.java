@@ -21,8 +21,8 @@ public final class QuartzExport implements Job {
     public void execute(JobExecutionContext context) throws JobExecutionException {
         try (PermitLease permit = holdfast.semaphore("exports", 2).acquire()) {
             exports.write(context.getMergedJobDataMap().getString("file"));
-        } catch (InterruptedException e) {
-            throw new JobExecutionException(e, true);
+        } catch (InterruptedException | RuntimeException e) {
+            throw QuartzRetry.later(context, e); // Quartz itself never retries
         }
     }
 

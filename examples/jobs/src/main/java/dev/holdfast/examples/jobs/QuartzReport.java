@@ -1,12 +1,16 @@
 package dev.holdfast.examples.jobs;
 
-import dev.holdfast.Holdfast;
-import dev.holdfast.lock.schedule.RunOnce;
-import java.time.Duration;
-import org.quartz.Job;
-import org.quartz.JobExecutionContext;
+import static java.time.ZoneOffset.UTC;
 
-/** Each instance has a scheduler of its own, which starts the job every night. One of them runs it. */
+import dev.holdfast.Holdfast;
+import dev.holdfast.counter.Codec;
+import java.time.LocalDate;
+import org.quartz.Job;
+import org.quartz.JobDataMap;
+import org.quartz.JobExecutionContext;
+import org.quartz.JobExecutionException;
+
+/** Each instance has a scheduler of its own, which starts the job every night. It succeeds on one of them. */
 public final class QuartzReport implements Job {
 
     @SuppressWarnings("NullAway.Init")
@@ -16,12 +20,20 @@ public final class QuartzReport implements Job {
     private Exports exports;
 
     @Override
-    public void execute(JobExecutionContext context) {
-        RunOnce.builder(holdfast.lock("nightly-report"))
-                .minimumHold(Duration.ofHours(1)) // longer than the clocks of the instances differ
-                .build()
-                .asRunnable(exports::report)
-                .run();
+    public void execute(JobExecutionContext context) throws JobExecutionException {
+        JobDataMap data = context.getTrigger().getJobDataMap(); // a retry keeps the day of the first try
+        data.putIfAbsent(
+                "day",
+                LocalDate.ofInstant(context.getScheduledFireTime().toInstant(), UTC)
+                        .toString());
+        try {
+            holdfast.idempotency(Codec.text()).once("nightly-report:" + data.getString("day"), () -> {
+                exports.report();
+                return "done";
+            });
+        } catch (InterruptedException | RuntimeException e) {
+            throw QuartzRetry.later(context, e);
+        }
     }
 
     public void setHoldfast(Holdfast holdfast) {
