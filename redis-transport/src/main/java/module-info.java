@@ -17,7 +17,6 @@ module dev.holdfast.redis {
     requires static io.netty.common;
     requires static io.netty.handler;
     requires static io.netty.transport;
-    requires static io.netty.transport.classes.epoll;
     requires static io.github.resilience4j.circuitbreaker;
 
     exports dev.holdfast.redis;

@@ -186,7 +186,6 @@ public final class PendingCommands {
         private final Consumer<RuntimeException> onFailure;
         private final Thread caller = Thread.currentThread();
         private final long startedNanos = time.nanos();
-        private final boolean alone = pending.isEmpty();
         private volatile int state = NEW;
 
         /** The reply to the command, while that to its {@code PING} is missing. Only the thread that delivers uses it. */
@@ -201,11 +200,6 @@ public final class PendingCommands {
         /** Completes with the server's reply as a flat list of text, or fails with an exception of this library. */
         public CompletableFuture<List<String>> outcome() {
             return outcome;
-        }
-
-        /** Whether no other command was under way when this one began. */
-        public boolean wasAlone() {
-            return alone;
         }
 
         private long elapsedNanos() {

@@ -20,16 +20,8 @@ final class HelloFallback implements NettyCustomizer {
 
     private static final byte[] NO_PROTOCOL = "-NOPROTO ".getBytes(StandardCharsets.US_ASCII);
 
-    private final NettyCustomizer delegate;
-
-    /** @param delegate called as well */
-    HelloFallback(NettyCustomizer delegate) {
-        this.delegate = delegate;
-    }
-
     @Override
     public void afterChannelInitialized(Channel channel) {
-        delegate.afterChannelInitialized(channel);
         // Sees the decrypted bytes.
         String reader = channel.pipeline().context(CommandHandler.class).name();
         channel.pipeline().addBefore(reader, null, new FirstReply());

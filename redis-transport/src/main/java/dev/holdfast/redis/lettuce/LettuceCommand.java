@@ -97,7 +97,6 @@ final class LettuceCommand extends Command<String, String, List<String>> {
     @Override
     public void complete() {
         super.complete();
-        Polling.replied(pending.wasAlone());
         received(getOutput());
     }
 

@@ -288,10 +288,6 @@ public final class LettuceTransport extends ForwardingTransport {
         static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(2);
         static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-        static {
-            LeanClient.loadClasses();
-        }
-
         private final RedisURI uri;
         private final List<RedisURI> otherSeeds;
         private Duration commandTimeout;

@@ -54,7 +54,7 @@ final class ManagedClient {
 
     ManagedClient(RedisURI uri, Certificates certificates, Duration connectTimeout, SharedEventLoop eventLoop) {
         this.eventLoop = eventLoop;
-        client = new LeanClient(eventLoop.acquire(), uri);
+        client = RedisClient.create(eventLoop.acquire(), uri);
         client.setOptions(options(certificates, connectTimeout));
     }
 
@@ -63,7 +63,7 @@ final class ManagedClient {
         return ClientResources.builder()
                 .commandLatencyRecorder(CommandLatencyRecorder.disabled())
                 .eventBus(NO_EVENTS)
-                .nettyCustomizer(new HelloFallback(new SharedFlushes()))
+                .nettyCustomizer(new HelloFallback())
                 // Each delay is random within a growing range, so that the clients of a server do not all reconnect
                 // at once.
                 .reconnectDelay(Delay.fullJitter(SHORTEST_RECONNECT, LONGEST_RECONNECT, 20, TimeUnit.MILLISECONDS));

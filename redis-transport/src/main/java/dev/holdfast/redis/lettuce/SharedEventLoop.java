@@ -49,15 +49,8 @@ final class SharedEventLoop implements ThreadFactoryProvider {
         int threads = shared ? 1 : DefaultClientResources.DEFAULT_IO_THREADS;
         return ManagedClient.resources()
                 .threadFactoryProvider(this)
-                .eventLoopGroupProvider(eventLoops(threads))
+                .eventLoopGroupProvider(new DefaultEventLoopGroupProvider(threads, this))
                 .build();
-    }
-
-    private EventLoopGroupProvider eventLoops(int threads) {
-        // On a single processor a loop that polls would only keep others from working.
-        return Runtime.getRuntime().availableProcessors() == 1
-                ? new DefaultEventLoopGroupProvider(threads, this)
-                : new PollingEventLoops(threads, this, () -> new Polling(System::nanoTime));
     }
 
     /** Records the threads, so that {@link #release} can return them. */

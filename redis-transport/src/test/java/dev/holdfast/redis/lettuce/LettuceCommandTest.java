@@ -13,7 +13,6 @@ import io.lettuce.core.protocol.Command;
 import io.lettuce.core.protocol.CommandType;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.SelectStrategy;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,17 +81,6 @@ class LettuceCommandTest {
             }
         }
         assertThat(later.pending().outcome()).isCompletedExceptionally();
-    }
-
-    @Test
-    void anEventLoopThatGetsItsRepliesSoonPollsForMore() throws Exception {
-        Polling polling = new Polling(time::nanos);
-        assertThat(polling.calculateStrategy(() -> 0, false)).isEqualTo(SelectStrategy.SELECT);
-        for (int i = 0; i < 200; i++) {
-            polling.calculateStrategy(() -> 1, false);
-            sent(pendingCommands).complete();
-        }
-        assertThat(polling.calculateStrategy(() -> 0, false)).isEqualTo(SelectStrategy.CONTINUE);
     }
 
     @Test

@@ -60,6 +60,7 @@ public final class Overview {
             new Row(UNTIMED, "Increment one counter without waiting for answers"));
 
     private static final List<Row> COSTS = List.of(
+            new Row("paced-500", "Client CPU for lock and unlock, 500 times a second", Metric.CLIENT_CPU),
             new Row("uncontended-16", "Client CPU for lock and unlock, 16 threads", Metric.CLIENT_CPU),
             new Row("uncontended-16", "Server CPU for lock and unlock, 16 threads", Metric.SERVER_CPU),
             new Row("renewals", "Client CPU while 50 000 locks are held", Metric.CLIENT_LOAD),

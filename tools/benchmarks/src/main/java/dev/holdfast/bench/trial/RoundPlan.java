@@ -29,6 +29,11 @@ public record RoundPlan(int warmups, Duration compiling, int rounds, Duration ti
         return compilingLonger(4);
     }
 
+    /** Rounds three times as long. For light loads: the operating system counts the CPU time of a process in steps of 10 ms. */
+    RoundPlan longer() {
+        return new RoundPlan(warmups, compiling, rounds, time.multipliedBy(3));
+    }
+
     /** At most three rounds of half a second. For many points or added latency, which outweigh everything else. */
     public RoundPlan shorter() {
         return new RoundPlan(warmups, compiling, Math.min(rounds, 3), time.compareTo(HALF) < 0 ? time : HALF);

@@ -7,6 +7,7 @@ import static dev.holdfast.bench.report.Metric.*;
 import static dev.holdfast.bench.subject.Subject.*;
 import static dev.holdfast.bench.subject.Use.*;
 
+import dev.holdfast.bench.report.Metric;
 import dev.holdfast.bench.report.Numbers;
 import dev.holdfast.bench.subject.Subject;
 import dev.holdfast.bench.trial.Work.Contender;
@@ -62,6 +63,16 @@ public final class Works {
                 uncontended(1),
                 uncontended(16),
                 uncontended(64),
+                Work.of("paced-500", "Lock and unlock, 1 thread, 500 times a second")
+                        .by(
+                                PacedLoad.of(500, Operation.ownLocks()),
+                                LETTUCE,
+                                REDISSON,
+                                SPRING,
+                                HOLDFAST,
+                                HOLDFAST_JEDIS)
+                        .expect(ratio(HOLDFAST, LETTUCE, Metric.CLIENT_CPU).atMost(2))
+                        .plan(RoundPlan::longer),
                 Work.of("first-seconds", "Lock and unlock, 16 threads with one lock each, the first 5 s of a JVM")
                         .by(JvmTrials::firstSeconds, LETTUCE, REDISSON, SPRING, SHEDLOCK, HOLDFAST)
                         .expect(beside(LETTUCE).atLeast(0.8), beside(SHEDLOCK))
