@@ -22,6 +22,8 @@ jobs:
           - verify -Pdemo
           - surefire:test -pl redis-transport,lock-redis,counters -Dholdfast.redis.transport=redisson
           - surefire:test -pl redis-transport,lock-redis,counters -Dholdfast.redis.transport=jedis
+          # What most applications on Spring Boot 3 have.
+          - surefire:test -pl redis-transport,lock-redis,counters,holdfast -Dholdfast.redis.transport=redisson -Dredisson.version=3.52.0
           # What Spring Boot 3.5, 4.0, 4.1 and 4.2 manage.
           - surefire:test -pl redis-transport,lock-redis,counters -Dholdfast.redis.transport=jedis -Djedis.version=6.0.0
           - surefire:test -pl redis-transport,lock-redis,counters -Dholdfast.redis.transport=jedis -Djedis.version=7.0.0

@@ -13,10 +13,6 @@ final class Resources {
 
     private Resources() {}
 
-    static boolean exists(Class<?> anchor, String file) {
-        return anchor.getResource(file) != null || read(anchor, file).isPresent();
-    }
-
     /** Returns the file's UTF-8 text, or nothing if there is no such file. */
     static Optional<String> read(Class<?> anchor, String file) {
         try (InputStream in = anchor.getResourceAsStream(file)) {

@@ -5,8 +5,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,20 +21,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Script {
 
-    /** Begins a line that names further files, which come in its place. */
-    private static final String PARTS = "--+ ";
-
     private final String name;
-    private final Text body;
+    private final String body;
     private final Form withoutShebang;
     private final Form withShebang;
     private final Role role;
 
-    private Script(String name, Text body, Role role) {
+    private Script(String name, String body, Role role) {
         this(name, body, new Form("", body), new Form("#!lua\n", body), role);
     }
 
-    private Script(String name, Text body, Form withoutShebang, Form withShebang, Role role) {
+    private Script(String name, String body, Form withoutShebang, Form withShebang, Role role) {
         this.name = name;
         this.body = body;
         this.withoutShebang = withoutShebang;
@@ -47,7 +42,7 @@ public final class Script {
     /**
      * Loads files from the package of {@code anchor} and joins them: preludes first, the script that uses them last. A line
      * {@code --+ part.lua other.lua} in a file is replaced by these files. In a named module the package need not be
-     * open.
+     * open. The files are read now, since a jar may be replaced while the process runs.
      *
      * @param anchor a class in the package of the files
      * @param files file names, in the order in which they are joined
@@ -56,8 +51,7 @@ public final class Script {
      */
     public static Script load(Class<?> anchor, String... files) {
         if (files.length == 0) throw new IllegalArgumentException("files must name at least one script");
-        for (String file : files) if (!Resources.exists(anchor, file)) throw missing(anchor, file);
-        return new Script(files[files.length - 1], new Text(anchor, files), Role.USUAL);
+        return new Script(files[files.length - 1], ScriptSources.join(anchor, files), Role.USUAL);
     }
 
     /**
@@ -69,7 +63,7 @@ public final class Script {
      */
     public static Script of(String name, String text) {
         if (text.startsWith("#!")) throw new IllegalArgumentException("text must not begin with #!: script " + name);
-        return new Script(name, new Text(text), Role.USUAL);
+        return new Script(name, text, Role.USUAL);
     }
 
     /**
@@ -83,7 +77,7 @@ public final class Script {
     public Script calling(String function, Script other) {
         return new Script(
                 other.name + " within " + name,
-                new Text("local function " + function + "(KEYS, ARGV)\n" + other.body.get() + "\nend\n" + body.get()),
+                "local function " + function + "(KEYS, ARGV)\n" + other.body + "\nend\n" + body,
                 new Role(false, false, false, role.keys, role.args, null));
     }
 
@@ -225,55 +219,6 @@ public final class Script {
         return server.shebang() ? withShebang : withoutShebang;
     }
 
-    private static IllegalArgumentException missing(Class<?> anchor, String file) {
-        return new IllegalArgumentException("no script " + file + " beside " + anchor.getName());
-    }
-
-    /** What follows the first line. Files are read when it is first needed: programs run few of the scripts that they load. */
-    private static final class Text {
-
-        private final Class<?> anchor;
-        private final String[] files;
-        private volatile @Nullable String known;
-
-        Text(Class<?> anchor, String... files) {
-            this.anchor = anchor;
-            this.files = files;
-        }
-
-        Text(String known) {
-            this(Script.class);
-            this.known = known;
-        }
-
-        String get() {
-            String text = known;
-            if (text == null)
-                known = text = Stream.of(files).map(this::assembled).collect(Collectors.joining("\n"));
-            return text;
-        }
-
-        /**
-         * A file with its parts in place, and without comments and indentation: servers keep every script they receive in
-         * memory.
-         */
-        private String assembled(String file) {
-            return read(file)
-                    .lines()
-                    .map(String::strip)
-                    .flatMap(line -> line.startsWith(PARTS)
-                            ? Stream.of(line.substring(PARTS.length()).split(" "))
-                                    .map(this::assembled)
-                            : Stream.of(line))
-                    .filter(line -> !line.isEmpty() && !line.startsWith("--"))
-                    .collect(Collectors.joining("\n"));
-        }
-
-        private String read(String file) {
-            return Resources.read(anchor, file).orElseThrow(() -> missing(anchor, file));
-        }
-    }
-
     /** Properties that matter to clients only. */
     private record Role(
             boolean upkeep,
@@ -293,16 +238,16 @@ public final class Script {
     private static final class Form {
 
         private final String firstLine;
-        private final Text body;
+        private final String body;
         private volatile @Nullable String digest;
 
-        Form(String firstLine, Text body) {
+        Form(String firstLine, String body) {
             this.firstLine = firstLine;
             this.body = body;
         }
 
         String text() {
-            return firstLine + body.get();
+            return firstLine + body;
         }
 
         String digest() {

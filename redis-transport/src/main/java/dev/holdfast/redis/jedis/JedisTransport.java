@@ -4,6 +4,7 @@ import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.redis.ForwardingTransport;
 import dev.holdfast.redis.RedisTransport;
+import dev.holdfast.redis.connection.ClientVersion;
 import dev.holdfast.redis.connection.ServerUri;
 import dev.holdfast.redis.jedis.connection.JedisConnector;
 import java.time.Duration;
@@ -27,6 +28,8 @@ import redis.clients.jedis.JedisClientConfig;
 public final class JedisTransport extends ForwardingTransport {
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final ClientVersion OLDEST = new ClientVersion("redis.clients:jedis", 6, 0);
 
     private JedisTransport(RedisTransport servers) {
         super(servers);
@@ -60,6 +63,7 @@ public final class JedisTransport extends ForwardingTransport {
      */
     @SuppressWarnings("exports") // whoever has the settings reads their module
     public static JedisTransport connect(String uri, JedisClientConfig config) {
+        OLDEST.require(JedisClientConfig.class);
         ServerUri server = ServerUri.parse(Check.notNull("uri", uri));
         return new JedisTransport(
                 new JedisConnector(server, Check.notNull("config", config), CONNECT_TIMEOUT, server.timeout()).open());

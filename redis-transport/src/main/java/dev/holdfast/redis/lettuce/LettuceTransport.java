@@ -11,6 +11,7 @@ import dev.holdfast.redis.ServerErrors;
 import dev.holdfast.redis.ServerTraits;
 import dev.holdfast.redis.cluster.ClusterTransport;
 import dev.holdfast.redis.connection.Address;
+import dev.holdfast.redis.connection.ClientVersion;
 import dev.holdfast.redis.connection.CommandConnection;
 import dev.holdfast.redis.connection.CommandTimeout;
 import dev.holdfast.redis.connection.ConnectAttempt;
@@ -64,6 +65,10 @@ public final class LettuceTransport extends ForwardingTransport {
 
     private static final Duration MAX_TIMEOUT = Duration.ofMinutes(1);
 
+    private static final String LETTUCE = "io.lettuce:lettuce-core";
+    private static final ClientVersion FOR_GIVEN_CLIENT = new ClientVersion(LETTUCE, 6, 5);
+    private static final ClientVersion FOR_OWN_CLIENT = new ClientVersion(LETTUCE, 6, 6);
+
     private final Runnable closeClient;
     private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -96,6 +101,7 @@ public final class LettuceTransport extends ForwardingTransport {
      *     repeat it
      */
     public static Builder builder(String uri) {
+        FOR_OWN_CLIENT.require(RedisClient.class);
         return new Builder(uri);
     }
 
@@ -139,6 +145,7 @@ public final class LettuceTransport extends ForwardingTransport {
     /** @param commandTimeout null for that of the client */
     private static LettuceTransport connect(RedisClient client, @Nullable Duration commandTimeout) {
         Check.notNull("client", client);
+        FOR_GIVEN_CLIENT.require(RedisClient.class);
         EventLoop.mustNotBlock("connecting");
         ConnectAttempt attempt =
                 ConnectAttempt.now("the client's server", Builder.CONNECT_TIMEOUT, LettuceTransport::serverError);
@@ -185,6 +192,7 @@ public final class LettuceTransport extends ForwardingTransport {
     /** @param commandTimeout null for that of the client */
     private static LettuceTransport connect(RedisClusterClient client, @Nullable Duration commandTimeout) {
         Check.notNull("client", client);
+        FOR_GIVEN_CLIENT.require(RedisClient.class);
         EventLoop.mustNotBlock("connecting");
         ConnectAttempt attempt =
                 ConnectAttempt.now("the client's cluster", Builder.CONNECT_TIMEOUT, LettuceTransport::serverError);

@@ -106,12 +106,15 @@ final class ManagedClient {
         SocketOptions.Builder socket = SocketOptions.builder()
                 .connectTimeout(connectTimeout)
                 .tcpNoDelay(true)
-                .keepAlive(KeepAliveOptions.builder()
-                        .enable()
-                        .idle(Duration.ofSeconds(5))
-                        .interval(Duration.ofSeconds(2))
-                        .count(3)
-                        .build());
+                .keepAlive(true);
+        if (canTuneKeepAlive()) {
+            socket.keepAlive(KeepAliveOptions.builder()
+                    .enable()
+                    .idle(Duration.ofSeconds(5))
+                    .interval(Duration.ofSeconds(2))
+                    .count(3)
+                    .build());
+        }
         // Only the native transport has this option. Otherwise PendingCommands notices dead connections.
         if (EpollProvider.isAvailable()) {
             socket.tcpUserTimeout(TcpUserTimeoutOptions.builder()
@@ -120,5 +123,15 @@ final class ManagedClient {
                     .build());
         }
         return socket.build();
+    }
+
+    /** Lettuce does not connect with keep-alive times that it cannot set, as in a runtime without the module jdk.net. */
+    private static boolean canTuneKeepAlive() {
+        try {
+            Class.forName("jdk.net.ExtendedSocketOptions");
+            return true;
+        } catch (ClassNotFoundException e) {
+            return EpollProvider.isAvailable();
+        }
     }
 }

@@ -2,12 +2,14 @@ package dev.holdfast.redis.redisson;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.redis.connection.Address;
+import dev.holdfast.redis.connection.ClientVersion;
 import dev.holdfast.redis.connection.CommandTimeout;
 import dev.holdfast.redis.connection.ConnectAttempt;
 import io.netty.util.concurrent.EventExecutor;
 import java.time.Duration;
 import java.util.List;
 import org.redisson.Redisson;
+import org.redisson.RedissonObject;
 import org.redisson.api.NodeType;
 import org.redisson.api.RedissonClient;
 import org.redisson.client.RedisClient;
@@ -26,6 +28,8 @@ final class Primary implements Server {
     /** What Redisson uses if no timeout is set. */
     private static final Duration UNTOUCHED_TIMEOUT = Duration.ofSeconds(3);
 
+    private static final ClientVersion OLDEST = new ClientVersion("org.redisson:redisson", 3, 52);
+
     private final Redisson redisson;
 
     private Primary(Redisson redisson) {
@@ -34,6 +38,7 @@ final class Primary implements Server {
 
     /** @throws IllegalArgumentException if the client was not made by Redisson */
     static Primary of(RedissonClient client) {
+        OLDEST.require(RedissonClient.class);
         if (client instanceof Redisson redisson) return new Primary(redisson);
         throw new IllegalArgumentException("client must be one that Redisson.create made, not a "
                 + client.getClass().getName());
@@ -104,8 +109,8 @@ final class Primary implements Server {
     /** Whether the application's client uses other keys than those that its code names. */
     boolean mapsNames() {
         String name = "holdfast";
-        return !name.equals(
-                redisson.getServiceManager().getCfg().getNameMapper().map(name));
+        // Redisson 3 and 4 keep the mapper in different places. Creating an object sends nothing.
+        return redisson.getAtomicLong(name) instanceof RedissonObject object && !name.equals(object.getRawName());
     }
 
     /** The current address of the primary. */
