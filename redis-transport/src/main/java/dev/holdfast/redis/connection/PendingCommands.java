@@ -247,7 +247,8 @@ public final class PendingCommands {
                 return;
             }
             pending.remove(this);
-            if (error == null && !repeatsTag(parts)) {
+            // In place of a command that has failed already, Lettuce may have written a PING.
+            if (error == null && !outcome.isDone() && !repeatsTag(parts)) {
                 outOfStep = true;
                 // ScriptRunner rejects the reply, and counts it.
                 outcome.complete(parts);

@@ -59,6 +59,16 @@ class PendingCommandsTest {
         assertThat(later.outcome()).isCompletedWithValue(List.of("done " + tag));
     }
 
+    @Test
+    void theReplyToAStandInForAFailedCommandIsNoMismatch() {
+        PendingCommands.Command replayed = sent(RequestTags.next());
+        assertThat(replayed.failAsBroken()).isTrue();
+
+        replayed.received(List.of("PONG"), null);
+
+        assertThat(connection.drops).isZero();
+    }
+
     private BackendUnavailableException notSent() {
         return (BackendUnavailableException) failure(commands.notSent(connection, false));
     }
