@@ -193,6 +193,7 @@ public final class FakeNetwork implements Connector {
             else unread.add(event);
         }
 
+        @SuppressWarnings("CollectionUndefinedEquality") // a future equals only itself
         private void giveUp(CompletableFuture<List<String>> reply) {
             inFlight.remove(reply);
             if (!reply.isDone()) reply.completeExceptionally(new OutcomeUnknownException("no reply", null));
