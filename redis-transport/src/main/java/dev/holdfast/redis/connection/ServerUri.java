@@ -104,12 +104,21 @@ public final class ServerUri {
     }
 
     /**
-     * Reads an address. Without a scheme, as in {@code localhost:6379}, it is that of a server without TLS.
+     * Reads an address. Without a scheme, as in {@code localhost:6379}, it is that of a server without TLS. White
+     * space, a BOM and quotation marks around it are ignored.
      *
      * @throws IllegalArgumentException if the text is none, or contains something unsupported
      */
     public static ServerUri parse(String text) {
-        String uri = text.strip();
+        String uri = PastedAddress.unwrapped(text);
+        try {
+            return parseUnwrapped(uri);
+        } catch (IllegalArgumentException e) {
+            throw PastedAddress.mistake(uri).map(ServerUri::refused).orElse(e);
+        }
+    }
+
+    private static ServerUri parseUnwrapped(String uri) {
         if (uri.chars().anyMatch(Character::isISOControl)) throw refused("it must have no line breaks in it");
         Matcher parts = PARTS.matcher(WITHOUT_SCHEME.matcher(uri).matches() ? "redis://" + uri : uri);
         if (!parts.matches()) throw refused(SCHEMES);
@@ -125,7 +134,7 @@ public final class ServerUri {
 
     private void read(Matcher parts) {
         String authority = parts.group(2);
-        String path = parts.group(3);
+        String path = parts.group(3).replaceFirst("^(/\\d+)/$", "$1");
         rest = parts.group(4) == null ? path : path + '?' + parts.group(4);
         int at = authority.lastIndexOf('@');
         if (at > 0) login = login(authority.substring(0, at));
@@ -144,6 +153,7 @@ public final class ServerUri {
 
     /** {@code user:password}, {@code :password} or {@code password}. */
     private static Login login(String text) {
+        if (PastedAddress.isUnresolvedLogin(text)) throw refused(PastedAddress.UNRESOLVED_LOGIN);
         int colon = text.indexOf(':');
         String user = colon > 0 ? decoded(text.substring(0, colon)) : null;
         String password = decoded(text.substring(colon + 1));
@@ -174,7 +184,12 @@ public final class ServerUri {
             case "sentinelmasterid" -> readPrimary(value);
             case "sentineluser" -> sentinelUser = ofSentinels(name, value);
             case "sentinelpassword" -> sentinelPassword = ofSentinels(name, value);
-            default -> throw refused("it has the parameter " + name + ", which is not known" + PARAMETERS);
+            default ->
+                throw refused(
+                        sentinelPassword == null
+                                ? "it has the parameter " + name + ", which is not known" + PARAMETERS
+                                : "a parameter after sentinelPassword is not known; in that password & is written %26"
+                                        + " and ; is written %3B");
         }
     }
 
