@@ -24,6 +24,10 @@ final class CounterCommand {
     @Spec
     private @Nullable CommandSpec spec;
 
+    /** For {@code holdfast counter --redis URI get}. */
+    @Mixin
+    ServerOptions outerOptions = new ServerOptions();
+
     @Command(name = "get", header = "Print the value of a counter; 0 if there is none.")
     int get(
             @Mixin ServerOptions server,

@@ -2,6 +2,7 @@ package dev.holdfast.cli;
 
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.Mixin;
 
 /** {@code holdfast} without a subcommand. {@link Main} adds those. */
 @Command(
@@ -17,6 +18,10 @@ import picocli.CommandLine.IVersionProvider;
                     + " file ~/.config/holdfast/uri or /etc/holdfast/uri, in this order; else it is redis://localhost:6379."
         })
 final class HoldfastCommand {
+
+    /** For {@code holdfast --redis URI ls}. */
+    @Mixin
+    ServerOptions server = new ServerOptions();
 
     static final class Version implements IVersionProvider {
 

@@ -1,10 +1,11 @@
 package dev.holdfast.cli;
 
+import dev.holdfast.cli.show.InspectionText;
 import dev.holdfast.cli.show.Json;
-import dev.holdfast.cli.show.NameKind;
 import dev.holdfast.cli.text.PlainText;
 import dev.holdfast.lock.inspect.Deadlock;
 import dev.holdfast.lock.inspect.Inspection;
+import dev.holdfast.lock.inspect.Inspector;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -33,12 +34,8 @@ final class InspectCommand implements Callable<Integer> {
     @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "The name.")
     private @Nullable String name;
 
-    @Option(
-            names = "--kind",
-            paramLabel = "KIND",
-            defaultValue = "lock",
-            description = "What the name stands for: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
-    private NameKind kind = NameKind.lock;
+    @Mixin
+    private KindOption kind = new KindOption();
 
     @Option(
             names = "--deadlocks",
@@ -54,11 +51,23 @@ final class InspectCommand implements Callable<Integer> {
         try (LockStore locks = LockStore.open(server)) {
             PrintWriter out = ListCommand.output(spec);
             if (name == null) return show(locks.clients().findDeadlocks(), out);
-            Inspection inspection = locks.clients().inspect(kind.kind(), name);
-            if (json) out.println(Json.text(writer -> Json.write(writer, kind, inspection)));
-            else print(inspection.toString(), out);
+            List<Inspection> found = inUse(locks.clients(), name);
+            if (json) out.println(Json.text(writer -> Json.writeInspections(writer, found)));
+            else found.forEach(each -> InspectionText.lines(each).forEach(out::println));
             return 0;
         }
+    }
+
+    /** The kinds that are held or waited for. If there are none: a semaphore that has a size, or else the first kind. */
+    private List<Inspection> inUse(Inspector clients, String name) {
+        List<Inspection> all = kind.kinds().stream()
+                .map(each -> clients.inspect(each.kind(), name))
+                .toList();
+        List<Inspection> used = all.stream()
+                .filter(each -> each.isHeld() || !each.waiters().isEmpty())
+                .toList();
+        if (!used.isEmpty()) return used;
+        return List.of(all.stream().filter(each -> each.size() > 0).findFirst().orElse(all.get(0)));
     }
 
     private int show(List<Deadlock> found, PrintWriter out) {

@@ -32,6 +32,10 @@ final class LockStore implements AutoCloseable {
         return locks.inspector();
     }
 
+    void resize(String name, int size) {
+        locks.semaphore(name, size).resize(size);
+    }
+
     Listing listing() {
         return new Listing(store.inspector(), transport, clients());
     }

@@ -2,8 +2,11 @@ package dev.holdfast.cli;
 
 import dev.holdfast.cli.text.Console;
 import dev.holdfast.cli.text.Durations;
+import dev.holdfast.cli.text.LogMessages;
 import dev.holdfast.cli.text.PlainText;
 import dev.holdfast.lock.HoldfastException;
+import dev.holdfast.lock.SemaphoreSizeException;
+import dev.holdfast.lock.internal.AsyncLog;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -28,6 +31,7 @@ public final class Main {
         subcommands.put("watch", WatchCommand::new);
         subcommands.put("inspect", InspectCommand::new);
         subcommands.put("release", ReleaseCommand::new);
+        subcommands.put("resize", ResizeCommand::new);
         subcommands.put("counter", CounterCommand::new);
         subcommands.put("doctor", DoctorCommand::new);
         subcommands.put("completion", CompletionCommand::new);
@@ -37,9 +41,12 @@ public final class Main {
 
     /** Runs the command and ends the JVM with its exit code. */
     public static void main(String[] arguments) {
+        // By name, so that java.util.logging is only loaded when the library needs it.
+        System.setProperty("java.util.logging.config.class", LogMessages.class.getName());
         CommandLine line = commandLine(arguments);
         int exitCode = line.execute(arguments);
         line.getOut().flush();
+        AsyncLog.flush();
         Runtime.getRuntime().halt(exitCode);
     }
 
@@ -52,7 +59,7 @@ public final class Main {
         Supplier<Object> only = arguments.length == 0 ? null : SUBCOMMANDS.get(arguments[0]);
         if (only != null) line.addSubcommand(arguments[0], only.get());
         else SUBCOMMANDS.forEach((name, command) -> line.addSubcommand(name, command.get()));
-        line.registerConverter(Duration.class, Durations::parse);
+        line.registerConverter(Duration.class, Main::duration);
         // A command may have arguments that begin with @.
         line.setExpandAtFiles(false);
         line.setOut(new PrintWriter(new OutputStreamWriter(Console.out(), StandardCharsets.UTF_8), true));
@@ -65,17 +72,32 @@ public final class Main {
         return line;
     }
 
+    /** For any other exception picocli would show its class. */
+    private static Duration duration(String text) {
+        try {
+            return Durations.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new CommandLine.TypeConversionException(String.valueOf(e.getMessage()));
+        }
+    }
+
     private static int report(Exception failure) {
         if (failure instanceof Failure known) {
             Console.message(String.valueOf(known.getMessage()));
             return known.exitCode();
         }
+        if (failure instanceof SemaphoreSizeException size) {
+            Console.message("the semaphore " + size.name() + " has the size " + size.actual() + ", not " + size.asked()
+                    + ". To change that for all clients: holdfast resize " + PlainText.shellWord(size.name()) + " "
+                    + size.asked());
+            return ExitCode.UNAVAILABLE;
+        }
         if (failure instanceof HoldfastException) {
-            Console.message(String.valueOf(failure.getMessage()));
+            Console.message(Durations.withoutIso(String.valueOf(failure.getMessage())));
             return ExitCode.UNAVAILABLE;
         }
         if (failure instanceof IllegalArgumentException) {
-            Console.message(String.valueOf(failure.getMessage()));
+            Console.message(Durations.withoutIso(String.valueOf(failure.getMessage())));
             return ExitCode.USAGE;
         }
         Console.message("a fault of this program: " + failure);

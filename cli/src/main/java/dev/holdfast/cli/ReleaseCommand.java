@@ -1,10 +1,14 @@
 package dev.holdfast.cli;
 
+import dev.holdfast.cli.show.NameKind;
 import dev.holdfast.cli.text.Console;
 import dev.holdfast.lock.inspect.Inspection.Holder;
 import dev.holdfast.lock.inspect.Inspector;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -12,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code holdfast release}. */
 @Command(
@@ -30,8 +35,11 @@ final class ReleaseCommand implements Callable<Integer> {
     @Mixin
     private ServerOptions server = new ServerOptions();
 
+    @Parameters(index = "0", paramLabel = "NAME", description = "The name.")
+    private String name = "";
+
     @Mixin
-    private NamedKindOption target = new NamedKindOption();
+    private KindOption kinds = new KindOption();
 
     @Option(
             names = "--by",
@@ -53,19 +61,25 @@ final class ReleaseCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         try (LockStore locks = LockStore.open(server)) {
             Inspector clients = locks.clients();
-            List<Holder> holders = clients.holders(target.kind.kind(), target.name);
-            if (holders.isEmpty()) {
-                Console.message("nobody holds " + target.name);
+            Map<NameKind, List<Holder>> held = new EnumMap<>(NameKind.class);
+            for (NameKind each : kinds.kinds()) held.put(each, clients.holders(each.kind(), name));
+            held.values().removeIf(List::isEmpty);
+            if (held.isEmpty()) {
+                Console.message("nobody holds " + name);
                 return ExitCode.NEGATIVE;
             }
+            // Whoever means a lock must not lose all permits of a semaphore that happens to have its name.
+            NameKind kind = held.keySet().iterator().next();
+            List<Holder> holders = Objects.requireNonNull(held.remove(kind));
+            for (NameKind other : held.keySet())
+                Console.message(name + " is also held as another kind, which is left alone: see --kind " + other);
             Duration patience = ask != null ? ask : force ? Duration.ZERO : Duration.ofSeconds(10);
             if (!patience.isZero()) {
-                clients.requestRelease(target.kind.kind(), target.name, by);
-                if (areGone(clients, holders, patience)) return 0;
+                clients.requestRelease(kind.kind(), name, by);
+                if (areGone(clients, kind, holders, patience)) return 0;
             }
             if (!force) {
-                Console.message(
-                        target.name + " is still held by " + holders.get(0).origin() + "; --force takes it away");
+                Console.message(name + " is still held by " + holders.get(0).origin() + "; --force takes it away");
                 return ExitCode.BUSY;
             }
             for (Holder holder : holders) clients.forceRelease(holder, by);
@@ -74,12 +88,11 @@ final class ReleaseCommand implements Callable<Integer> {
     }
 
     /** Whether all of these have released within the time. Others may hold the name then. */
-    private boolean areGone(Inspector clients, List<Holder> holders, Duration patience) throws InterruptedException {
+    private boolean areGone(Inspector clients, NameKind kind, List<Holder> holders, Duration patience)
+            throws InterruptedException {
         Set<String> asked = holders.stream().map(Holder::id).collect(Collectors.toSet());
         long end = System.nanoTime() + patience.toNanos();
-        while (clients.holders(target.kind.kind(), target.name).stream()
-                .map(Holder::id)
-                .anyMatch(asked::contains)) {
+        while (clients.holders(kind.kind(), name).stream().map(Holder::id).anyMatch(asked::contains)) {
             if (System.nanoTime() - end >= 0) return false;
             Thread.sleep(PAUSE_MILLIS);
         }

@@ -1,6 +1,7 @@
 package dev.holdfast.cli;
 
 import dev.holdfast.cli.run.HeldRun;
+import dev.holdfast.cli.run.Limits;
 import dev.holdfast.cli.run.LockRequest;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.redis.RedisLeaseStore;
@@ -71,10 +72,9 @@ final class RunCommand implements Callable<Integer> {
     @Option(
             names = "--grace",
             paramLabel = "TIME",
-            defaultValue = "5s",
-            description = "How long the command may take to end after TERM, before it gets KILL. Default:"
-                    + " ${DEFAULT-VALUE}.")
-    private Duration grace = Duration.ofSeconds(5);
+            description = "The time from TERM to KILL. Default: 5s when holdfast ends the command; no limit after a"
+                    + " signal that it only passes on.")
+    private @Nullable Duration grace;
 
     @ArgGroup
     private Sort sort = new Sort();
@@ -86,7 +86,7 @@ final class RunCommand implements Callable<Integer> {
                 names = "--permits",
                 paramLabel = "N",
                 description = "Let N commands run at a time: take a permit of the semaphore of this size.")
-        private int permits;
+        private @Nullable Integer permits;
 
         @Option(names = "--shared", description = "Take the read lock of this name, which many can hold at a time.")
         private boolean shared;
@@ -122,20 +122,31 @@ final class RunCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (spec != null
-                && !command.isEmpty()
-                && !spec.commandLine().getParseResult().originalArgs().contains("--"))
+        List<String> arguments = spec == null
+                ? List.of()
+                : spec.root().commandLine().getParseResult().originalArgs();
+        if (!command.isEmpty() && !arguments.contains("--"))
             throw Failure.usage("write -- before the command: holdfast run " + name + " -- " + command.get(0) + " ...");
-        LeaseOptions options = LeaseOptions.defaults().withDuration(lease);
-        if (max != null) options = options.withMaximumHold(max);
-        if (atLeast != null) options = options.withMinimumHold(atLeast);
+        if (sort.permits != null && sort.permits < 1) throw Failure.usage("--permits must be at least 1");
+        if (max != null && max.isZero()) throw Failure.usage("--max must be longer than zero");
+        int permits = sort.permits == null ? 0 : sort.permits;
         return new HeldRun(
                         () -> RedisLeaseStore.owning(server.connect()),
-                        new LockRequest(name, sort.permits, sort.shared, sort.exclusive, options, waiting()),
+                        new LockRequest(name, permits, sort.shared, sort.exclusive, options(), waiting()),
                         words(),
-                        grace,
-                        yield)
+                        arguments,
+                        new Limits(max, grace, yield))
                 .run(busyCode);
+    }
+
+    private LeaseOptions options() {
+        LeaseOptions options;
+        try {
+            options = LeaseOptions.defaults().withDuration(lease);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("--lease: " + e.getMessage(), e);
+        }
+        return atLeast == null ? options : options.withMinimumHold(atLeast);
     }
 
     /** Zero for no wait, null for one without an end. */

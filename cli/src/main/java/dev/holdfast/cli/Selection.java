@@ -1,10 +1,8 @@
 package dev.holdfast.cli;
 
 import dev.holdfast.cli.show.Listing;
-import dev.holdfast.cli.show.NameKind;
 import java.time.Duration;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -14,13 +12,13 @@ final class Selection {
     @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Only names that begin with this.")
     private String prefix = "";
 
-    @Option(names = "--kind", paramLabel = "KIND", description = "Only this kind: ${COMPLETION-CANDIDATES}.")
-    private @Nullable NameKind kind;
+    @Mixin
+    private KindOption kind = new KindOption();
 
     @Option(names = "--older", paramLabel = "TIME", description = "Only what has been held for this long, such as 5m.")
     private Duration older = Duration.ZERO;
 
     Listing.Query query() {
-        return new Listing.Query(prefix, kind == null ? List.of(NameKind.values()) : List.of(kind), older);
+        return new Listing.Query(prefix, kind.kinds(), older);
     }
 }

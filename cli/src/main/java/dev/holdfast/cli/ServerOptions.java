@@ -5,14 +5,21 @@ import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.connection.ServerUri;
 import dev.holdfast.redis.jedis.connection.JedisConnector;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.JedisClientConfig;
 
@@ -23,6 +30,11 @@ public final class ServerOptions {
             DefaultJedisClientConfig.builder().clientName("holdfast-cli").build();
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final int LONGEST_FILE = 1 << 20;
+
+    /** A blank line or a comment, perhaps after a BOM. */
+    private static final Pattern NO_URI = Pattern.compile("[\\s\\p{Z}\\p{Cf}]*+(#.*)?");
 
     @Option(
             names = "--redis",
@@ -43,20 +55,45 @@ public final class ServerOptions {
             description = "The namespace of the applications, if they have one.")
     private @Nullable String namespace;
 
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec command;
+
+    /** These options, and those that stand before the subcommand; the innermost first. */
+    private List<ServerOptions> levels() {
+        List<ServerOptions> levels = new ArrayList<>(List.of(this));
+        for (CommandSpec outer = command == null ? null : command.parent(); outer != null; outer = outer.parent())
+            for (CommandSpec mixin : outer.mixins().values())
+                if (mixin.userObject() instanceof ServerOptions options) levels.add(options);
+        return levels;
+    }
+
     /** The address from the options, the environment or a file, in this order. */
     ServerUri uri() {
-        Map<String, String> environment = System.getenv();
+        return uri(System.getenv());
+    }
+
+    ServerUri uri(Map<String, String> environment) {
+        for (ServerOptions level : levels()) {
+            if (level.uri != null) return parse("--redis", level.uri);
+            if (level.file != null) return read(level.file);
+        }
+        String given = environment.getOrDefault("HOLDFAST_URI", "");
+        if (!given.isBlank()) return parse("HOLDFAST_URI", given);
+        String givenFile = environment.getOrDefault("HOLDFAST_URI_FILE", "");
+        if (!givenFile.isBlank()) return read(Path.of(givenFile));
+        Optional<Path> found = usualFiles(environment).filter(Files::exists).findFirst();
+        if (found.isPresent()) return read(found.get());
+        // Somebody meant another server. On localhost each host would get the lock for itself.
+        for (String variable : List.of("HOLDFAST_URI", "HOLDFAST_URI_FILE"))
+            if (environment.containsKey(variable)) throw Failure.usage(variable + " is set, but empty");
+        return ServerUri.parse("redis://localhost:6379");
+    }
+
+    private static ServerUri parse(String source, String text) {
         try {
-            if (uri != null) return ServerUri.parse(uri);
-            if (file != null) return read(file);
-            String given = environment.getOrDefault("HOLDFAST_URI", "");
-            if (!given.isBlank()) return ServerUri.parse(given);
-            String givenFile = environment.getOrDefault("HOLDFAST_URI_FILE", "");
-            if (!givenFile.isBlank()) return read(Path.of(givenFile));
-            Optional<Path> found = usualFiles(environment).filter(Files::exists).findFirst();
-            return found.isPresent() ? read(found.get()) : ServerUri.parse("redis://localhost:6379");
+            return ServerUri.parse(text);
         } catch (IllegalArgumentException e) {
-            throw Failure.usage(String.valueOf(e.getMessage()));
+            throw Failure.usage(source + ": " + e.getMessage());
         }
     }
 
@@ -68,11 +105,16 @@ public final class ServerOptions {
     }
 
     private static ServerUri read(Path file) {
-        try (Stream<String> lines = Files.lines(file)) {
-            return ServerUri.parse(lines.map(String::strip)
-                    .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(LONGEST_FILE);
+            // Windows PowerShell writes UTF-16, with a BOM. No UTF-8 begins with these bytes.
+            boolean utf16 = bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe;
+            String line = new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(each -> !NO_URI.matcher(each).matches())
                     .findFirst()
-                    .orElseThrow(() -> Failure.usage(file + " has no URI in it")));
+                    .orElseThrow(() -> Failure.usage(file + " is empty: it has no URI in it"));
+            return parse(file.toString(), line);
         } catch (IOException e) {
             throw Failure.usage("cannot read " + file + ": " + e.getClass().getSimpleName());
         }
@@ -101,7 +143,10 @@ public final class ServerOptions {
     /** The namespace of the applications; null if they have none. */
     @Nullable
     String namespace() {
-        String name = Optional.ofNullable(namespace).orElseGet(() -> System.getenv("HOLDFAST_NAMESPACE"));
+        String name = levels().stream()
+                .flatMap(level -> Stream.ofNullable(level.namespace))
+                .findFirst()
+                .orElseGet(() -> System.getenv("HOLDFAST_NAMESPACE"));
         return name == null || name.isBlank() ? null : name;
     }
 }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
 /** {@code holdfast watch}. */
 @Command(
         name = "watch",
-        header = "Show the locks and what changes, until Ctrl-C.",
+        header = "Show the locks and what changes, until q or Ctrl-C.",
         description = {
             "%nA terminal shows the locks that most wait for, and is refreshed. Piped, or with --json, each change is a"
                     + " line: time, what happened (held, waiting or free), kind, name, how many wait, and the holder, with"
@@ -68,7 +68,7 @@ final class WatchCommand implements Callable<Integer> {
                     view.outage(String.valueOf(e.getMessage()));
                 }
                 Duration pause = Duration.ofNanos((System.nanoTime() - start) * (SHARE - 1));
-                if (open) Thread.sleep((pause.compareTo(every) > 0 ? pause : every).toMillis());
+                open = open && view.pause(pause.compareTo(every) > 0 ? pause : every);
             }
             return 0;
         }

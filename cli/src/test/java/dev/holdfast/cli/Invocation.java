@@ -49,7 +49,8 @@ final class Invocation implements AutoCloseable {
         return line;
     }
 
-    private static Invocation start(RedisServer server, Path directory, List<String> line) {
+    /** Any command line, which may name the {@linkplain #launcher launcher}. */
+    static Invocation start(RedisServer server, Path directory, List<String> line) {
         try {
             Path output = Files.createTempFile(directory, "output", ".txt");
             ProcessBuilder builder =
@@ -64,7 +65,7 @@ final class Invocation implements AutoCloseable {
     }
 
     /** The launcher of users, beside a jar that refers to the classes under test. */
-    private static Path launcher(Path directory) {
+    static Path launcher(Path directory) {
         Path launcher = directory.resolve("installed/holdfast");
         if (Files.exists(launcher)) return launcher;
         Manifest manifest = new Manifest();
@@ -103,6 +104,10 @@ final class Invocation implements AutoCloseable {
         return process.children();
     }
 
+    long pid() {
+        return process.pid();
+    }
+
     boolean isAlive() {
         return process.isAlive();
     }
@@ -117,8 +122,9 @@ final class Invocation implements AutoCloseable {
         signal(name, process.pid());
     }
 
+    /** A negative pid names a process group. */
     static void signal(String name, long pid) throws IOException, InterruptedException {
-        assertThat(new ProcessBuilder("kill", "-s", name, Long.toString(pid))
+        assertThat(new ProcessBuilder("kill", "-s", name, "--", Long.toString(pid))
                         .start()
                         .waitFor())
                 .isZero();
@@ -151,11 +157,10 @@ final class Invocation implements AutoCloseable {
     @Override
     public void close() {
         // TERM, so that the commands within end as well.
+        List<ProcessHandle> descendants = process.descendants().toList();
         process.destroy();
-        if (!process.onExit()
-                .completeOnTimeout(process, 20, TimeUnit.SECONDS)
-                .join()
-                .isAlive()) return;
+        process.onExit().completeOnTimeout(process, 20, TimeUnit.SECONDS).join();
         process.destroyForcibly();
+        descendants.forEach(ProcessHandle::destroyForcibly);
     }
 }

@@ -18,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -248,7 +249,8 @@ class RunTest {
         locks.inspector().forceRelease(Kind.LOCK, "job", "the test");
         assertThat(run.exitCode()).isEqualTo(ExitCode.LOST);
         awaitEnd(child);
-        assertThat(run.output()).contains("somebody has taken away");
+        assertThat(run.output()).contains("somebody has taken away", "sent KILL to " + child);
+        assertThat(run.output().lines()).allMatch(line -> line.startsWith("holdfast: ") || line.equals("Terminated"));
     }
 
     @Test
@@ -281,17 +283,66 @@ class RunTest {
         Invocation run = run("job", "--lease", "3s", "-c", "echo $$ >child; while :; do sleep 0.1; done");
         long child = pidIn("child");
         for (int i = 0; i < 2; i++) {
-            ProcessHandle guardian = run.children()
-                    .filter(each -> each.pid() != child && each.isAlive())
-                    .findFirst()
+            ProcessHandle guardian = await().atMost(GENEROUS)
+                    .until(() -> guardianOf(run), Optional::isPresent)
                     .orElseThrow();
             guardian.destroyForcibly();
             await().atMost(GENEROUS)
-                    .until(() -> run.children().anyMatch(each -> each.pid() != child && each.pid() != guardian.pid()));
+                    .until(() -> guardianOf(run)
+                            .filter(each -> !each.equals(guardian))
+                            .isPresent());
         }
         assertThat(ProcessHandle.of(child)).isPresent();
         run.kill();
         awaitEnd(child);
+    }
+
+    private static Optional<ProcessHandle> guardianOf(Invocation run) {
+        return run.children()
+                .filter(each -> each.info().commandLine().orElse("").contains("find_family"))
+                .findFirst();
+    }
+
+    @Test
+    void theWaitOutlastsARestartOfRedis() throws Exception {
+        try (RedisServer own = RedisServer.start()) {
+            own.command("SET", "holdfast:{job}:lock", "abcdefghijklmnopqrstuv:1:30000", "PX", "600000");
+            Invocation run = Invocation.start(own, directory, "run", "-w", "10m", "job", "--", "echo", "ran");
+            started.add(run);
+            await().atMost(GENEROUS)
+                    .until(() -> String.valueOf(own.command("EXISTS", "holdfast:{job}:queue"))
+                            .equals("1"));
+            own.kill();
+            await().atMost(GENEROUS).until(() -> !run.output().isEmpty());
+            own.restart();
+            assertThat(run.exitCode()).as(run.output()).isZero();
+            assertThat(run.output()).contains("still waiting for job").endsWith("ran\n");
+        }
+    }
+
+    @Test
+    void aRefusalEndsTheWaitAtOnce() {
+        try (RedisServer full = RedisServer.start()) {
+            full.config("maxmemory", "1");
+            assertThat(Output.of("run", "--redis", full.uri(), "-w", "10m", "job", "--", "true")
+                            .exitCode())
+                    .isEqualTo(ExitCode.UNAVAILABLE);
+        }
+    }
+
+    @Test
+    void aSemaphoreNeedsAPermitAndCanBeResized() throws InterruptedException {
+        assertThat(exitCodeOf("--permits", "0", "gateway")).isEqualTo(ExitCode.USAGE);
+        try (PermitLease one = locks.semaphore("gateway", 1).acquire()) {
+            Invocation other = run("-n", "--permits", "2", "gateway", "--", "true");
+            assertThat(other.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
+            assertThat(other.output()).contains("holdfast resize gateway 2");
+            assertThat(Output.of("resize", "--redis", server.uri(), "gateway", "2")
+                            .exitCode())
+                    .isZero();
+            assertThat(exitCodeOf("--permits", "2", "gateway")).isZero();
+            assertThat(one.isHeld()).isTrue();
+        }
     }
 
     @Test

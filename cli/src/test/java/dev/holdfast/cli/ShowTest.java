@@ -1,6 +1,7 @@
 package dev.holdfast.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonArray;
@@ -14,13 +15,20 @@ import dev.holdfast.lock.PermitLease;
 import dev.holdfast.lock.redis.RedisLeaseStore;
 import dev.holdfast.redis.jedis.JedisTransport;
 import dev.holdfast.redis.testing.RedisServer;
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The subcommands that look at locks, or change them, on a real server. */
@@ -138,6 +146,83 @@ class ShowTest {
         LockLease polite = locks.lock("job").acquire();
         polite.whenReleaseRequested().thenAccept(by -> polite.release());
         assertThat(holdfast("release", "job", "--by", "me").exitCode()).isZero();
+    }
+
+    @Test
+    void inspectAndReleaseLookAtAllKindsUnlessOneIsNamed() throws InterruptedException {
+        assertThat(holdfast("inspect", "gateway").text()).contains("held by nobody");
+        try (PermitLease permit = locks.semaphore("gateway", 8).acquire()) {
+            assertThat(holdfast("inspect", "gateway").text())
+                    .contains("8 permits", "shop")
+                    .doesNotContain("nobody");
+            assertThat(holdfast("inspect", "gateway", "--kind", "lock").text()).contains("held by nobody");
+            try (LockLease reader = locks.readWriteLock("gateway").readLock().acquire()) {
+                assertThat(holdfast("inspect", "gateway").text()).contains("8 permits", "to read");
+                JsonObject both = JsonParser.parseString(
+                                holdfast("inspect", "gateway", "--json").text())
+                        .getAsJsonObject();
+                assertThat(both.get("kind").getAsString()).isEqualTo("semaphore");
+                assertThat(both.getAsJsonArray("otherKinds")).hasSize(1);
+                assertThat(holdfast("release", "gateway", "--by", "me", "--force")
+                                .exitCode())
+                        .isZero();
+                await().until(() -> !permit.isHeld());
+                // One call takes one kind away.
+                assertThat(holdfast("inspect", "gateway").text()).contains("to read");
+                assertThat(reader.isHeld()).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void durationsAreForPeople() {
+        server.command("SET", "holdfast:{job}:lock", "abcdefghijklmnopqrstuv:1:30000", "PX", "7200000");
+        assertThat(holdfast("inspect", "job").text()).containsPattern("(1h 5\\dm|2h 00m) left");
+        try (Invocation run = Invocation.start(server, directory, "run", "--lease", "1ms", "job", "--", "true")) {
+            assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
+            assertThat(run.output()).contains("--lease", "1ms").doesNotContain("PT");
+        }
+    }
+
+    @Test
+    void theServerMayBeNamedBeforeTheSubcommand() {
+        holdByNobody("job");
+        assertThat(Output.of("--redis", server.uri(), "ls").text()).contains("job");
+        assertThat(Output.of("--redis", server.uri(), "--namespace", "other", "ls"))
+                .isEqualTo(new Output(0, ""));
+        assertThat(Output.of("--redis", server.uri(), "counter", "add", "views").text())
+                .isEqualTo("1\n");
+        assertThat(Output.of("counter", "--redis", server.uri(), "add", "views").text())
+                .isEqualTo("2\n");
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "script takes other options elsewhere")
+    void theKeyQEndsWatchAndTheTerminalIsAsBefore() throws IOException {
+        holdByNobody("job");
+        String line = "stty -g >before; " + Invocation.launcher(directory) + " watch --every 1h && stty -g >after";
+        try (Invocation terminal = Invocation.start(server, directory, List.of("script", "-qefc", line, "/dev/null"))) {
+            await().atMost(Duration.ofSeconds(60)).until(() -> terminal.output().contains("job"));
+            terminal.type("q");
+            assertThat(terminal.exitCode()).isZero();
+            assertThat(directory.resolve("after")).hasSameTextualContentAs(directory.resolve("before"));
+        }
+    }
+
+    @Test
+    void anAddressFileMayComeFromWindows() throws IOException {
+        holdByNobody("job");
+        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+            String text = "\ufeff# production\r\n\"" + server.uri() + "/0/\"\r\n";
+            Path file = Files.writeString(directory.resolve("uri"), text, charset);
+            assertThat(Output.of("ls", "--redis-file", file.toString()).text()).contains("job");
+        }
+    }
+
+    @Test
+    void anEmptyVariableDoesNotMeanLocalhost() {
+        assertThatThrownBy(() -> new ServerOptions().uri(Map.of("HOLDFAST_URI", "", "HOME", directory.toString())))
+                .hasMessage("HOLDFAST_URI is set, but empty");
     }
 
     @Test

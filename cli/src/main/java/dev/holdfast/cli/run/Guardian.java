@@ -6,9 +6,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,9 +44,20 @@ final class Guardian {
     }
 
     private static Process startShell() throws IOException {
-        return new ProcessBuilder("/bin/sh", "-c", script(), "holdfast-guardian")
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
+        // In a session of its own it survives a KILL or STOP to the process group, as a detached worker does.
+        return new ProcessBuilder(inNewSession(List.of("/bin/sh", "-c", script(), "holdfast-guardian")))
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
+    }
+
+    /** The words that start a command in a new session; the same words where there is no {@code setsid}. */
+    static List<String> inNewSession(List<String> words) {
+        return Stream.of("/usr/bin/setsid", "/bin/setsid")
+                .filter(program -> Files.isExecutable(Path.of(program)))
+                .findFirst()
+                .map(program ->
+                        Stream.concat(Stream.of(program), words.stream()).toList())
+                .orElse(words);
     }
 
     private static String script() throws IOException {
@@ -77,9 +91,13 @@ final class Guardian {
         return "yes".equals(ability);
     }
 
-    /** From now on the process ends when this one does. */
-    void watch(ProcessHandle command, Duration grace) {
-        watched = "watch " + command.pid() + " " + grace.toMillis();
+    /**
+     * From now on the command's processes end when this one does.
+     *
+     * @param family as {@link ProcessFamily#description()}, and the command's pid once it is known
+     */
+    void watch(String family, Duration grace) {
+        watched = "watch " + grace.toMillis() + " " + family;
         request(watched);
     }
 
@@ -93,7 +111,8 @@ final class Guardian {
     }
 
     /** Sends a signal to processes, in this order. */
-    void signal(String name, List<ProcessHandle> processes) {
+    void signal(String name, List<ProcessEntry> processes) {
+        if (processes.isEmpty()) return;
         request("kill " + name + " "
                 + processes.stream().map(each -> Long.toString(each.pid())).collect(Collectors.joining(" ")));
     }
@@ -102,6 +121,7 @@ final class Guardian {
     void dismiss() {
         try {
             write("done");
+            shell.onExit().completeOnTimeout(shell, 1, TimeUnit.SECONDS).join();
         } catch (IOException e) {
             // It has ended already.
         }

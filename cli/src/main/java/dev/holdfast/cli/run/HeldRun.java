@@ -2,11 +2,9 @@ package dev.holdfast.cli.run;
 
 import dev.holdfast.cli.ExitCode;
 import dev.holdfast.cli.text.Console;
-import dev.holdfast.cli.text.Durations;
 import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
-import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.spi.TimeSource;
@@ -16,15 +14,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One {@code holdfast run}: acquires, runs the command, releases. The command ends while the lock is still held: its end
- * begins so early that TERM, the grace period and KILL fit into what is left of the lease.
- */
+/** One {@code holdfast run}: acquires, runs the command, releases. */
 public final class HeldRun {
 
     /** How long a signal waits for the place in the queue to be given up. */
@@ -33,31 +28,33 @@ public final class HeldRun {
     private final Supplier<LeaseStore> connect;
     private final LockRequest request;
     private final List<String> words;
-    private final Duration grace;
-    private final boolean yield;
+    private final List<String> arguments;
+    private final Limits limits;
     private final AtomicReference<Signals.@Nullable Received> signal = new AtomicReference<>();
-    private final AtomicReference<@Nullable String> asked = new AtomicReference<>();
 
     /**
+     * Prepares a run.
+     *
      * @param words the command and its arguments
-     * @param grace from TERM to KILL
-     * @param yield whether the command ends when somebody asks for the lock
+     * @param arguments all arguments of this process
      */
     public HeldRun(
-            Supplier<LeaseStore> connect, LockRequest request, List<String> words, Duration grace, boolean yield) {
+            Supplier<LeaseStore> connect,
+            LockRequest request,
+            List<String> words,
+            List<String> arguments,
+            Limits limits) {
         this.connect = connect;
         this.request = request;
         this.words = words;
-        // The last third of the lease, which is renewed after the first one, has to suffice.
-        Duration third = request.options().duration().dividedBy(3);
-        this.grace = grace.compareTo(third) < 0 ? grace : third;
-        this.yield = yield;
+        this.arguments = arguments;
+        this.limits = limits;
     }
 
     /** Returns the exit code. */
     public int run(int busyCode) throws InterruptedException {
         Thread main = Thread.currentThread();
-        try (ProtectedCommand command = new ProtectedCommand(grace)) {
+        try (ProtectedCommand command = new ProtectedCommand(arguments)) {
             Runnable noMoreSignals = Signals.handle(received -> {
                 signal.compareAndSet(null, received);
                 if (command.pass(received)) return;
@@ -84,8 +81,9 @@ public final class HeldRun {
                 Locks locks = Locks.builder(store)
                         .application(String.valueOf(Path.of(words.get(0)).getFileName()))
                         .build()) {
-            Optional<? extends Lease> lease = request.acquire(
-                    locks, grace.plus(request.options().duration().dividedBy(3)));
+            Duration duration = request.options().duration();
+            Optional<? extends Lease> lease =
+                    request.acquire(locks, limits.reserve(duration).plus(duration.dividedBy(3)));
             return lease.isEmpty() ? busyCode : runHolding(lease.get(), command);
         }
     }
@@ -96,62 +94,21 @@ public final class HeldRun {
     }
 
     private int runHolding(Lease lease, ProtectedCommand command) throws InterruptedException {
-        lease.whenReleaseRequested().thenAccept(by -> {
-            Console.message(by + " asks for " + request.name() + (yield ? ": the command is ended" : ""));
-            asked.set(by);
-            if (yield) command.stop();
-        });
+        Supervisor supervisor = new Supervisor(request, lease, command, words.get(0), limits);
         try {
-            if (!command.start(words, environment(lease), lease.remaining())) return ofSignal();
+            if (!supervisor.start(words, environment(lease))) return ofSignal();
         } catch (RuntimeException e) {
             lease.release();
             throw e;
         }
-        CompletableFuture<LossCause> lost = lease.whenLost().toCompletableFuture();
-        long started = System.nanoTime();
-        Duration sixth = request.options().duration().dividedBy(6);
-        long allowedUntil = started;
-        String loss = null;
-        Integer exitCode = null;
-        while (exitCode == null) {
-            Duration remaining = lease.remaining();
-            Duration spare = remaining.minus(grace);
-            long end = System.nanoTime() + remaining.toNanos();
-            if (loss == null && isPositive(spare) && end - allowedUntil > sixth.toNanos()) {
-                command.allow(remaining);
-                allowedUntil = end;
-            }
-            Duration allowed = request.options()
-                    .maximumHold()
-                    .map(max -> max.minusNanos(System.nanoTime() - started))
-                    .orElse(spare);
-            if (loss == null && !(isPositive(spare) && isPositive(allowed))) {
-                loss = isPositive(spare)
-                        ? "has run for "
-                                + Durations.text(request.options().maximumHold().orElseThrow())
-                        : "is about to lose the lock " + request.name() + cause(lease);
-                Console.message(words.get(0) + " " + loss + ": it is ended");
-                command.stop();
-            }
-            Duration next = loss != null ? grace : spare.compareTo(allowed) < 0 ? spare : allowed;
-            // The lease may have been renewed.
-            if (loss == null && next.compareTo(sixth) > 0) next = sixth;
-            exitCode = command.await(next.plusMillis(1), loss != null ? new CompletableFuture<>() : lost);
-        }
-        command.awaitDescendants();
+        OptionalInt exitCode = supervisor.awaitEnd();
         ReleaseOutcome outcome = lease.release();
-        if (loss != null) return ExitCode.LOST;
+        if (exitCode.isEmpty()) return ExitCode.LOST;
         if (outcome == ReleaseOutcome.EXPIRED || outcome == ReleaseOutcome.LOST) {
             Console.message("the lock " + request.name() + " was lost before " + words.get(0) + " had ended");
             return ExitCode.LOST;
         }
-        return exitCode;
-    }
-
-    private static String cause(Lease lease) {
-        LossCause cause = lease.whenLost().toCompletableFuture().getNow(null);
-        if (cause == LossCause.REVOKED) return ", which somebody has taken away";
-        return cause == LossCause.REFUSED ? ", which Redis has forgotten" : ", which Redis does not renew";
+        return exitCode.getAsInt();
     }
 
     private Map<String, String> environment(Lease lease) {
@@ -159,9 +116,5 @@ public final class HeldRun {
         environment.put("HOLDFAST_LOCK", request.name());
         if (lease instanceof LockLease lock) environment.put("HOLDFAST_TOKEN", Long.toString(lock.fencingToken()));
         return environment;
-    }
-
-    private static boolean isPositive(Duration duration) {
-        return !duration.isNegative() && !duration.isZero();
     }
 }

@@ -1,5 +1,7 @@
 package dev.holdfast.cli.run;
 
+import dev.holdfast.cli.text.Console;
+import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.DistributedLock;
 import dev.holdfast.lock.DistributedReadWriteLock;
 import dev.holdfast.lock.DistributedSemaphore;
@@ -7,7 +9,8 @@ import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.Locks;
-import dev.holdfast.lock.spi.Kind;
+import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -28,26 +31,41 @@ public record LockRequest(
         LeaseOptions options,
         @Nullable Duration waiting) {
 
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
+
     /**
-     * Returns nothing if somebody else holds the name for the whole wait.
+     * Returns nothing if somebody else holds the name for the whole wait. The wait goes on through an outage of Redis.
      *
      * @param atLeast how much of the lease has to be left
      */
     Optional<? extends Lease> acquire(Locks locks, Duration atLeast) throws InterruptedException {
-        long start = System.nanoTime();
+        long start = TimeSource.system().nanos();
+        boolean reported = false;
         while (true) {
-            Duration left = waiting == null ? null : waiting.minusNanos(System.nanoTime() - start);
-            Optional<? extends Lease> lease = attempt(locks, left);
-            if (lease.isEmpty()) return lease;
+            Optional<? extends Lease> lease = Optional.empty();
             try {
+                lease = attempt(locks, left(start));
+                if (lease.isEmpty()) return lease;
                 // A release grants the name to the next in the queue for a moment only, until the first renewal.
                 lease.get().ensureRemaining(atLeast);
                 return lease;
             } catch (LeaseLostException e) {
                 // This process stood still in that moment. Nothing has begun yet, so it can wait once more.
-                lease.get().release();
+                lease.ifPresent(Lease::release);
+            } catch (BackendUnavailableException | OutcomeUnknownException e) {
+                lease.ifPresent(Lease::release);
+                Duration left = left(start);
+                boolean refused = e instanceof BackendUnavailableException failure && !failure.isTransient();
+                if (refused || (left != null && left.compareTo(RETRY_PAUSE) < 0)) throw e;
+                if (!reported) Console.message(e.getMessage() + "; still waiting for " + name);
+                reported = true;
+                Thread.sleep(RETRY_PAUSE.toMillis());
             }
         }
+    }
+
+    private @Nullable Duration left(long start) {
+        return waiting == null ? null : waiting.minusNanos(TimeSource.system().nanos() - start);
     }
 
     private Optional<? extends Lease> attempt(Locks locks, @Nullable Duration left) throws InterruptedException {
@@ -66,9 +84,5 @@ public record LockRequest(
         if (!shared && !exclusive) return locks.lock(name, options);
         DistributedReadWriteLock both = locks.readWriteLock(name).withOptions(options);
         return shared ? both.readLock() : both.writeLock();
-    }
-
-    Kind kind() {
-        return permits != 0 ? Kind.SEMAPHORE : shared ? Kind.READ : exclusive ? Kind.WRITE : Kind.LOCK;
     }
 }

@@ -1,223 +1,211 @@
 package dev.holdfast.cli.run;
 
-import dev.holdfast.cli.ExitCode;
-import dev.holdfast.cli.Failure;
+import dev.holdfast.cli.run.CommandStarter.Child;
 import dev.holdfast.cli.run.Signals.Received;
+import dev.holdfast.lock.spi.TimeSource;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command that runs while the lock is held, with all its descendants.
+ * The command that runs while the lock is held, with all processes that it starts.
  *
  * <p>A signal and the start exclude each other: either the signal comes first and the command never starts, or the
  * command gets it.
  */
 final class ProtectedCommand implements AutoCloseable {
 
-    /** The number of the error, in the words of JDK 17 and of later ones. */
-    private static final Pattern ERROR_NUMBER = Pattern.compile("error[=:] ?(\\d+)");
+    /** systemd signals the main process first, and then the others. */
+    private static final long OTHERS_GET_IT_WITHIN = Duration.ofMillis(200).toNanos();
 
-    private static final int ACCESS_DENIED = 13;
+    /** How long after a signal its handler may run, in the unit of {@link ProcessEntry#now()}: one second. */
+    private static final long HANDLER_DELAY = 100;
 
-    private final Guardian guardian;
-    private final Duration grace;
-    private final Keyboard keyboard;
+    private final Guardian guardian = Guardian.start();
+    private final CommandStarter starter;
+    private final ProcessFamily family;
+    private final SignalWitness inGroup;
+    private final SignalWitness outsideGroup;
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** Everything that was told to end. Descendants lose their parent when it ends first, and would not be found again. */
-    private final Set<ProcessHandle> told = new LinkedHashSet<>();
+    private volatile @Nullable Child child;
+    private volatile boolean signalled;
+    private boolean cancelled;
+    private Duration grace = Duration.ZERO;
 
-    private @Nullable Process process;
-    private @Nullable Received firstSignal;
-    private boolean killAfterGrace;
+    /** An INT or QUIT that the background jobs of a shell have ignored. */
+    private @Nullable Received interrupt;
 
-    /**
-     * Prepares a command.
-     *
-     * @param grace from TERM to KILL when the command has to end
-     */
-    ProtectedCommand(Duration grace) {
-        this.guardian = Guardian.start();
-        this.keyboard = new Keyboard(guardian);
-        this.grace = grace;
-    }
-
-    /**
-     * Starts the command with the standard streams of this process.
-     *
-     * @param remaining how long the lease lasts
-     * @return false if a signal came first
-     * @throws Failure if it cannot be executed
-     */
-    boolean start(List<String> words, Map<String, String> environment, Duration remaining) {
-        lock.lock();
+    /** Prepares a command. Takes all arguments of this process. */
+    ProtectedCommand(List<String> arguments) {
+        starter = ForkedCommand.find(arguments).orElseGet(() -> new SpawnedCommand(guardian::unblocking));
+        family = starter.family();
+        List<String> witness = guardian.unblocking(List.of("/bin/sh", "-c", SignalWitness.SCRIPT));
         try {
-            if (firstSignal != null) return false;
-            ProcessBuilder builder = new ProcessBuilder(guardian.unblocking(words)).inheritIO();
-            builder.environment().putAll(environment);
-            restoreLocale(builder.environment());
-            // Before it starts: this process may stand still right after that.
-            allow(remaining);
-            process = builder.start();
-            guardian.watch(process.toHandle(), grace);
-            keyboard.watch();
-            return true;
+            inGroup = new SignalWitness(witness);
+            outsideGroup = new SignalWitness(Guardian.inNewSession(witness));
         } catch (IOException e) {
-            throw notStarted(words.get(0), e);
-        } finally {
-            lock.unlock();
+            throw new UncheckedIOException("cannot start /bin/sh", e);
         }
     }
 
-    /** The launcher has replaced a locale that is not in UTF-8. */
-    private static void restoreLocale(Map<String, String> environment) {
-        String before = environment.remove("HOLDFAST_CALLER_LC_ALL");
-        if (before == null) return;
-        if (before.equals("unset")) environment.remove("LC_ALL");
-        else environment.put("LC_ALL", before);
+    /** From now on the command gets TERM when this process is killed, and KILL after this grace period. */
+    void guard(Duration grace) {
+        locked(() -> {
+            this.grace = grace;
+            guardian.watch(family.description(), grace);
+        });
     }
 
-    private static Failure notStarted(String name, IOException failure) {
-        Matcher number = ERROR_NUMBER.matcher(String.valueOf(failure.getMessage()));
-        return number.find() && Integer.parseInt(number.group(1)) == ACCESS_DENIED
-                ? new Failure(ExitCode.NOT_EXECUTABLE, name + ": permission denied")
-                : new Failure(ExitCode.NOT_FOUND, name + ": command not found");
-    }
-
-    /** Passes a signal on. Returns false if the command has not been started, and so never will be. */
-    boolean pass(Received signal) {
-        lock.lock();
-        try {
-            if (firstSignal == null) firstSignal = signal;
-            if (process == null) return false;
-            if (keyboard.hasSent(signal)) return true;
-            // Who ignores HUP wants to outlive the terminal.
-            killAfterGrace |= !signal.name().equals("HUP");
-            guardian.signal(signal.name(), family());
-            return true;
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** Ends the command: TERM now, KILL after the grace period. */
-    void stop() {
-        lock.lock();
-        try {
-            if (process == null) return;
-            guardian.signal("TERM", family());
-            // Should this process stand still before it has sent KILL.
-            guardian.endAfter(grace, Duration.ZERO);
-        } finally {
-            lock.unlock();
-        }
-        if (!awaitFamily()) kill();
+    /** As {@link Guardian#endAfter}. */
+    void endAfter(Duration time, Duration grace) {
+        locked(() -> guardian.endAfter(time, grace));
     }
 
     /**
-     * Lets the command run for as long as the lease has left. It ends before that, unless this method is called again: also
-     * if this process stands still.
-     */
-    void allow(Duration remaining) {
-        // A little later than this process itself begins to end it, which can say why; and with time to spare for KILL.
-        Duration eighth = grace.dividedBy(8);
-        lock.lock();
-        try {
-            guardian.endAfter(remaining.minus(grace).plus(eighth), eighth.multipliedBy(3));
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** The command and its descendants, parents first: a shell must not go on with its next line. */
-    private List<ProcessHandle> family() {
-        Process started = process;
-        if (started == null) return List.of();
-        told.add(started.toHandle());
-        started.descendants().forEach(told::add);
-        return told.stream().filter(ProcessHandle::isAlive).toList();
-    }
-
-    /**
-     * The exit code, if the command has ended.
+     * Starts the command.
      *
-     * @param longest how long to wait for that
-     * @param wake ends the wait when it completes
+     * @return false if a signal came first
+     * @throws dev.holdfast.cli.Failure if it cannot be executed
      */
-    @Nullable
-    Integer await(Duration longest, CompletableFuture<?> wake) throws InterruptedException {
-        Process started = process;
-        if (started == null) throw new IllegalStateException("not started");
-        try {
-            CompletableFuture.anyOf(started.onExit(), wake).get(longest.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (TimeoutException | ExecutionException e) {
-            // The caller looks at the lease, and waits again.
-        }
-        return started.isAlive() ? null : started.exitValue();
+    boolean start(List<String> words, Map<String, String> variables) {
+        Map<String, String> marked = new HashMap<>(variables);
+        marked.put(ProcessFamily.VARIABLE, family.marks());
+        return computeLocked(() -> {
+            if (cancelled) return false;
+            Child started = starter.start(words, marked);
+            child = started;
+            family.add(started.pid());
+            guardian.watch(family.description() + " " + started.pid(), grace);
+            return true;
+        });
     }
 
     /**
-     * After a signal has ended the command: waits until its descendants are gone, too. They have the grace period.
+     * Passes a signal on to those who have not received it from its sender.
+     *
+     * @return false if the command has not been started, and so never will be
      */
-    void awaitDescendants() {
-        lock.lock();
-        try {
-            if (told.isEmpty() || !killAfterGrace) return;
-        } finally {
-            lock.unlock();
-        }
-        if (!awaitFamily()) kill();
-    }
-
-    private boolean awaitFamily() {
-        long end = System.nanoTime() + grace.toNanos();
-        for (ProcessHandle each : copyOfTold()) {
-            try {
-                each.onExit().get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
-            } catch (InterruptedException | ExecutionException | TimeoutException e) {
-                return false;
-            }
-        }
+    boolean pass(Received signal) {
+        long received = TimeSource.system().nanos();
+        long sent = ProcessEntry.now() - HANDLER_DELAY;
+        Child started = computeLocked(() -> {
+            cancelled = true;
+            if (signal.terminates()) signalled = true;
+            if (signal.terminates() && !signal.name().equals("TERM")) interrupt = signal;
+            return child;
+        });
+        if (started == null) return false;
+        boolean group = awaitWitness(inGroup, signal, received);
+        if (group && awaitWitness(outsideGroup, signal, received)) return true;
+        locked(() -> guardian.signal(
+                signal.name(),
+                (group ? family.outsideGroup(sent) : family.scan())
+                        .stream()
+                                .filter(member -> signal.terminates() || member.pid() == started.pid())
+                                .toList()));
         return true;
     }
 
-    private void kill() {
-        lock.lock();
+    private static boolean awaitWitness(SignalWitness witness, Received signal, long received) {
         try {
-            family().forEach(ProcessHandle::destroyForcibly);
-        } finally {
-            lock.unlock();
+            while (true) {
+                boolean last = TimeSource.system().nanos() - received > OTHERS_GET_IT_WITHIN;
+                if (witness.hasSeen(signal.name(), received)) return true;
+                if (last) return false;
+                Thread.sleep(20);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
         }
     }
 
-    /** Ends what stands beside the command. */
+    /** Whether this process has received a signal that asks the command to end. */
+    boolean wasSignalled() {
+        return signalled;
+    }
+
+    /** Sends TERM to all processes. */
+    void terminate() {
+        locked(() -> guardian.signal("TERM", family.scan()));
+    }
+
+    /** Sends KILL to all processes, and returns them. */
+    List<ProcessEntry> kill() {
+        List<ProcessEntry> members = computeLocked(family::scan);
+        members.forEach(member -> ProcessHandle.of(member.pid()).ifPresent(ProcessHandle::destroyForcibly));
+        return members;
+    }
+
+    /** Returns whether the command itself has exited within this time. */
+    boolean awaitExit(Duration longest) throws InterruptedException {
+        try {
+            Objects.requireNonNull(child).exit().get(longest.toNanos(), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    int exitCode() {
+        return Objects.requireNonNull(child).exit().join();
+    }
+
+    /** Returns the processes that have outlived the command. Those that ignore its INT or QUIT get TERM. */
+    List<ProcessEntry> survivors() {
+        return computeLocked(() -> {
+            List<ProcessEntry> members = family.scan();
+            Received ignored = interrupt;
+            interrupt = null;
+            if (ignored != null)
+                guardian.signal(
+                        "TERM",
+                        members.stream()
+                                .filter(member -> member.ignores(ignored.number()))
+                                .toList());
+            return members;
+        });
+    }
+
+    /** As {@link ProcessFamily#keepsLock}. */
+    boolean keepsLock(ProcessEntry survivor) {
+        return family.keepsLock(survivor);
+    }
+
+    /** Ends the helper processes, and waits for that: a run around this one would take them for survivors. */
     @Override
     public void close() {
-        keyboard.close();
+        inGroup.close();
+        outsideGroup.close();
+        locked(guardian::dismiss);
+    }
+
+    private void locked(Runnable action) {
         lock.lock();
         try {
-            guardian.dismiss();
+            action.run();
         } finally {
             lock.unlock();
         }
     }
 
-    private List<ProcessHandle> copyOfTold() {
+    private <T extends @Nullable Object> T computeLocked(Supplier<T> action) {
         lock.lock();
         try {
-            return List.copyOf(told);
+            return action.get();
         } finally {
             lock.unlock();
         }

@@ -1,17 +1,20 @@
 package dev.holdfast.cli.run;
 
-import java.io.BufferedReader;
+import java.io.BufferedInputStream;
+import java.io.FileInputStream;
 import java.io.IOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
+import java.io.InputStream;
 import java.nio.file.Path;
 
 /**
  * Notices QUIT, for which Java allows no handler: it prints a thread dump. The launcher lets Java write what it prints
- * into a pipe as well. A debugger or a monitoring agent that attaches sends QUIT, too, but makes Java print nothing.
+ * into a file as well. A debugger or a monitoring agent that attaches sends QUIT, too, but makes Java print nothing.
+ *
+ * <p>A pipe would need no polling, but Java writes its arguments first, and blocks at its start if they do not fit.
  */
 final class QuitSignal {
+
+    private static final long POLL_MILLIS = 100;
 
     private QuitSignal() {}
 
@@ -23,11 +26,9 @@ final class QuitSignal {
     static Thread handle(Path dumps, Runnable handler) {
         Thread reader = new Thread(
                 () -> {
-                    // A reader from Files could not be interrupted.
-                    try (BufferedReader lines = new BufferedReader(
-                            Channels.newReader(FileChannel.open(dumps), StandardCharsets.ISO_8859_1))) {
-                        awaitDumps(lines, handler);
-                    } catch (IOException e) {
+                    try (InputStream in = new BufferedInputStream(new FileInputStream(dumps.toFile()))) {
+                        awaitDumps(in, handler);
+                    } catch (IOException | InterruptedException e) {
                         // It was interrupted, or QUIT is not passed on.
                     }
                 },
@@ -38,11 +39,21 @@ final class QuitSignal {
     }
 
     /** The arguments of the command come first, as XML: none of them can look like the start of the output. */
-    private static void awaitDumps(BufferedReader lines, Runnable handler) throws IOException {
+    private static void awaitDumps(InputStream in, Runnable handler) throws IOException, InterruptedException {
         boolean output = false;
-        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        while (true) {
+            String line = awaitLine(in);
             output |= line.equals("<tty>");
             if (output && line.startsWith("Full thread dump ")) handler.run();
         }
+    }
+
+    private static String awaitLine(InputStream in) throws IOException, InterruptedException {
+        StringBuilder line = new StringBuilder();
+        for (int each = in.read(); each != '\n'; each = in.read()) {
+            if (each < 0) Thread.sleep(POLL_MILLIS);
+            else line.append((char) each);
+        }
+        return line.toString();
     }
 }

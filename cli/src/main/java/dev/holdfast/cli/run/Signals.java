@@ -8,17 +8,23 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The signals that end a command. {@code sun.misc.Signal} is the only way to handle them, and exists in every JDK; it is
+ * The signals that are passed on to the command. {@code sun.misc.Signal} is the only way to handle them, and exists in every JDK; it is
  * called by reflection because the compiler warns of it wherever it is named. It refuses QUIT, see {@link QuitSignal}.
  */
 final class Signals {
 
-    private static final List<String> NAMES = List.of("HUP", "INT", "TERM");
+    private static final List<String> NAMES = List.of("HUP", "INT", "TERM", "USR1", "USR2");
 
     private Signals() {}
 
     /** A signal by its name, such as {@code TERM}, and its number. */
-    record Received(String name, int number) {}
+    record Received(String name, int number) {
+
+        /** Whether it asks for the end. Services use the other signals to reload, or to reopen a log. */
+        boolean terminates() {
+            return name.equals("TERM") || name.equals("INT") || name.equals("QUIT");
+        }
+    }
 
     /**
      * Passes the signals that this process gets to the handler, each on a thread of its own.

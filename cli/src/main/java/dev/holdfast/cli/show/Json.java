@@ -78,8 +78,10 @@ public final class Json {
         json.endObject();
     }
 
-    /** An inspection as an object. */
-    public static void write(JsonWriter json, NameKind kind, Inspection inspection) throws IOException {
+    /** The first inspection as an object. Those of other kinds with the same name are its member {@code otherKinds}. */
+    public static void writeInspections(JsonWriter json, List<Inspection> inspections) throws IOException {
+        Inspection inspection = inspections.get(0);
+        NameKind kind = NameKind.of(inspection.subject().kind());
         json.beginObject();
         json.name("name").value(inspection.subject().name());
         json.name("kind").value(kind.name());
@@ -110,6 +112,11 @@ public final class Json {
         }
         json.endArray();
         json.name("complete").value(inspection.complete());
+        if (inspections.size() > 1) {
+            json.name("otherKinds").beginArray();
+            for (Inspection other : inspections.subList(1, inspections.size())) writeInspections(json, List.of(other));
+            json.endArray();
+        }
         json.endObject();
     }
 

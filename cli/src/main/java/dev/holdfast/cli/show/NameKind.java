@@ -22,6 +22,14 @@ public enum NameKind {
         this.queue = queue;
     }
 
+    static NameKind of(Kind kind) {
+        return switch (kind) {
+            case LOCK -> lock;
+            case SEMAPHORE -> semaphore;
+            case READ, WRITE -> rw;
+        };
+    }
+
     /** The kind in the library. */
     public Kind kind() {
         return kind;

@@ -11,6 +11,10 @@ public final class Durations {
     private static final Pattern WHOLE = Pattern.compile("(?:\\d{1,9}(?:\\.\\d{1,3})?(?:ms|s|m|h|d))+");
     private static final Pattern PART = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,3})?)(ms|s|m|h|d)");
 
+    /** As {@link Duration#toString()} writes one, as a word of its own. */
+    private static final Pattern ISO =
+            Pattern.compile("(?<= )PT(?=\\d)(?:\\d{1,12}H)?(?:\\d\\d?M)?(?:\\d\\d?(?:\\.\\d{1,9})?S)?(?=$|[ :,;)])");
+
     private Durations() {}
 
     /**
@@ -37,6 +41,14 @@ public final class Durations {
             case "h" -> 3_600_000;
             default -> 86_400_000;
         };
+    }
+
+    /** Rewrites the durations in a message of the library: {@code PT0.1S} becomes {@code 100ms}. */
+    public static String withoutIso(String message) {
+        return ISO.matcher(message).replaceAll(found -> {
+            Duration duration = Duration.parse(found.group());
+            return duration.toSeconds() == 0 ? duration.toMillis() + "ms" : text(duration);
+        });
     }
 
     /** The two largest units: {@code 3d 4h}, {@code 1m 05s}, {@code 12s}; below ten seconds tenths, {@code 0.4s}. */

@@ -16,6 +16,9 @@ public final class PlainText {
     /** The same in a word without a scheme, which may be in quotes or the value of an option. */
     private static final Pattern BARE_LOGIN = Pattern.compile("(?<!\\S)(?!\\S*://)('?+(?:--[\\w-]++=)?+)\\S+@");
 
+    /** As in a connection string of Azure. */
+    private static final Pattern PASSWORD_OPTION = Pattern.compile("(?i)(\\bpassword=)\\S+");
+
     private PlainText() {}
 
     /** Replaces everything that is not shown as itself, such as control characters, by its number: {@code \x1b}. */
@@ -54,7 +57,14 @@ public final class PlainText {
 
     /** For a text that repeats arguments which were not understood. Any of them may be an address without a scheme. */
     public static String withoutBareLogins(String text) {
-        return BARE_LOGIN.matcher(text).replaceAll("$1…@");
+        return BARE_LOGIN
+                .matcher(PASSWORD_OPTION.matcher(text).replaceAll("$1…"))
+                .replaceAll("$1…@");
+    }
+
+    /** The text as one word of a shell command, for a message that suggests one. */
+    public static String shellWord(String text) {
+        return text.matches("[\\w:./@+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 
     /** How many columns a terminal needs for the text. */

@@ -4,6 +4,7 @@ import dev.holdfast.cli.show.Entry;
 import dev.holdfast.cli.show.Listing;
 import dev.holdfast.cli.text.PlainText;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -24,8 +25,11 @@ public final class LivePage implements View {
     /** The summary, the empty line below it, the heading, and the line about what is left out. */
     private static final int OTHER_LINES = 4;
 
+    private static final long KEY_POLL_MILLIS = 50;
+
     private final PrintStream out;
     private final String server;
+    private final Keys keys = new Keys();
 
     /**
      * Takes over the terminal.
@@ -36,7 +40,8 @@ public final class LivePage implements View {
         this.out = out;
         this.server = server;
         // Ctrl-C ends the JVM without a return from here.
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> write(END)));
+        Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+        keys.listen();
         write(BEGIN);
         // The first look may take seconds if there are many keys.
         write(TOP + server);
@@ -55,7 +60,8 @@ public final class LivePage implements View {
     static List<String> lines(Listing.Result result, String server) {
         List<String> lines = new ArrayList<>();
         int all = result.entries().size() + result.omitted();
-        lines.add(time() + "  " + server + "  " + (all == 1 ? "1 name" : all + " names") + " held or waited for");
+        lines.add(time() + "  " + server + "  " + (all == 1 ? "1 name" : all + " names")
+                + " held or waited for  (q quits)");
         lines.add("");
         if (all > 0) lines.addAll(Entry.table(result.entries()));
         if (result.omitted() > 0) lines.add("and " + result.omitted() + " more");
@@ -65,6 +71,16 @@ public final class LivePage implements View {
     @Override
     public void outage(String message) {
         Screen.current().ifPresent(screen -> draw(List.of(time() + "  " + PlainText.of(message)), screen));
+    }
+
+    @Override
+    public boolean pause(Duration time) throws InterruptedException {
+        for (long left = time.toMillis(); left > 0; left -= KEY_POLL_MILLIS) {
+            if (keys.quitWasTyped()) return false;
+            Thread.sleep(KEY_POLL_MILLIS);
+        }
+        keys.listen();
+        return true;
     }
 
     private static String time() {
@@ -88,6 +104,7 @@ public final class LivePage implements View {
 
     @Override
     public void close() {
+        keys.restore();
         write(END);
     }
 }

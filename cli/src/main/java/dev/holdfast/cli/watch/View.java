@@ -1,6 +1,7 @@
 package dev.holdfast.cli.watch;
 
 import dev.holdfast.cli.show.Listing;
+import java.time.Duration;
 
 /** Shows the locks again and again. */
 public interface View extends AutoCloseable {
@@ -15,6 +16,16 @@ public interface View extends AutoCloseable {
 
     /** Tells that Redis does not answer. */
     void outage(String message);
+
+    /**
+     * Waits until the next look.
+     *
+     * @return false if the user has ended the command
+     */
+    default boolean pause(Duration time) throws InterruptedException {
+        Thread.sleep(time.toMillis());
+        return true;
+    }
 
     @Override
     void close();

@@ -1,6 +1,7 @@
 package dev.holdfast.cli.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,6 +29,9 @@ class QuitSignalTest {
                 """);
         BlockingQueue<Thread> calls = new LinkedBlockingQueue<>();
         Thread reader = QuitSignal.handle(printed, () -> calls.add(Thread.currentThread()));
+        // It sleeps at the end of the file only.
+        await().until(() -> reader.getState() == Thread.State.TIMED_WAITING);
+        reader.interrupt();
         reader.join();
         assertThat(calls).containsExactly(reader);
     }

@@ -20,6 +20,7 @@ class PlainTextTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             Unknown option: '--rediss=:se@cret@127.0.0.1:6379' | Unknown option: '--rediss=…@127.0.0.1:6379'
+            Unmatched argument: 'h:1,password=secret,ssl=True' | Unmatched argument: 'h:1,password=…
             Unmatched argument: 'secret@localhost'             | Unmatched argument: '…@localhost'
             Unmatched argument: 'redis://:secret@localhost'    | Unmatched argument: 'redis://…@localhost'
             """)
