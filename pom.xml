@@ -56,6 +56,8 @@
     <!-- Who only installs the library does not wait for a check of its formatting. -->
     <skipTests>false</skipTests>
     <spotless.check.skip>${skipTests}</spotless.check.skip>
+    <!-- Whether the build need not search for a Redis. -->
+    <holdfast.redis.given>${skipTests}</holdfast.redis.given>
     <!-- Where the repository is published. The profile release refuses this address, which cannot exist. -->
     <holdfast.repository>https://repository.invalid/holdfast</holdfast.repository>
 
@@ -73,17 +75,16 @@
     <!-- Tests sit in the packages they test, on the class path. -->
     <surefire.useModulePath>false</surefire.useModulePath>
     <!-- Processes that test at once, each with a server of its own. Each costs seconds to start. A module whose tests mostly
-         wait sets a larger forkCount. A profile overrules that by holdfast.forks and holdfast.redisson.forks. -->
+         wait sets a larger forkCount. A profile overrules that by holdfast.forks. -->
     <forkCount>2</forkCount>
     <holdfast.forks>${forkCount}</holdfast.forks>
-    <holdfast.redisson.forks>3</holdfast.redisson.forks>
     <!-- Processes that live for seconds spend more on the last compiler and on threads of a collector than they gain.
          Asynchronous stages use the common pool only where it has two threads at the least. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.util.concurrent.ForkJoinPool.common.parallelism=3</argLine>
     <!-- Tests with these tags have profiles. -->
     <excludedGroups>topology,containers,demo</excludedGroups>
-    <!-- Modules with tests on a Redis set it to "test", and name what is tested over Redisson too. -->
-    <holdfast.redisson.phase>none</holdfast.redisson.phase>
+    <!-- What the profile clients repeats in a module. -->
+    <holdfast.client.tests>None</holdfast.client.tests>
 
     <!-- Versions that stand in several places. All others are below, or in the one module that needs the library. -->
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
@@ -186,6 +187,7 @@
         <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
         <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.2</version></plugin>
         <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.2.0</version></plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
@@ -254,27 +256,6 @@
               <java.util.logging.config.file>${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties</java.util.logging.config.file>
             </systemPropertyVariables>
           </configuration>
-          <executions>
-            <execution>
-              <!-- What was tested over Lettuce, over another client library. -->
-              <id>over-redisson</id>
-              <phase>${holdfast.redisson.phase}</phase>
-              <goals>
-                <goal>test</goal>
-              </goals>
-              <configuration>
-                <forkCount>${holdfast.redisson.forks}</forkCount>
-                <includes>
-                  <include>${holdfast.redisson.tests}</include>
-                </includes>
-                <excludedGroups>slow,${excludedGroups}</excludedGroups>
-                <systemPropertyVariables>
-                  <holdfast.redis.transport>redisson</holdfast.redis.transport>
-                </systemPropertyVariables>
-                <reportNameSuffix>redisson</reportNameSuffix>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <!-- Programs as one jar with all libraries, beside the plain jar. -->
@@ -434,10 +415,59 @@
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
       </plugin>
+      <plugin>
+        <!-- Finds or fetches the Redis for the tests. Without one the build stops here, before the first module. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <id>find-redis</id>
+            <phase>test</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <skip>${holdfast.redis.given}</skip>
+              <executable>sh</executable>
+              <arguments>
+                <argument>-c</argument>
+                <argument>sh tools/rig/src/main/resources/dev/holdfast/rig/find-server.sh redis target/servers >/dev/null</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <!-- The contracts and the tests of connections, over the client library that holdfast.redis.transport names. -->
+      <id>clients</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <includes combine.self="override">
+                <include>${holdfast.client.tests}</include>
+              </includes>
+              <reportNameSuffix>${holdfast.redis.transport}</reportNameSuffix>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The part of the profiles topologies and demo that the gate runs. -->
+      <id>gate</id>
+      <properties>
+        <groups>gate</groups>
+        <excludedGroups>none</excludedGroups>
+        <holdfast.forks>1</holdfast.forks>
+      </properties>
+    </profile>
     <profile>
       <!-- Clusters, Sentinels, replicas and quorums, whose servers are killed and moved. -->
       <id>topologies</id>
@@ -445,7 +475,6 @@
         <groups>topology</groups>
         <excludedGroups>none</excludedGroups>
         <holdfast.forks>1</holdfast.forks>
-        <holdfast.redisson.forks>1</holdfast.redisson.forks>
       </properties>
     </profile>
     <profile>
@@ -590,8 +619,8 @@
         </property>
       </activation>
       <properties>
+        <holdfast.redis.given>true</holdfast.redis.given>
         <holdfast.forks>1</holdfast.forks>
-        <holdfast.redisson.forks>1</holdfast.redisson.forks>
       </properties>
     </profile>
     <profile>

@@ -16,9 +16,8 @@
     <!-- The tests that wait begin first, and the short ones in memory fill the end. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
     <forkCount>4</forkCount>
-    <holdfast.redisson.phase>test</holdfast.redisson.phase>
-    <holdfast.redisson.tests>RedisCounterFaultTest, RedisCounterAclTest, RedisSequencerFaultTest,
-      RedisCounterContracts$CounterStore, RedisCounterContracts$BoundedCounter</holdfast.redisson.tests>
+    <holdfast.client.tests>RedisCounterFaultTest, RedisCounterAclTest, RedisSequencerFaultTest,
+      RedisCounterContracts$*, RedisIdempotencyGuardTest, RedisRegionalCounterTest, RedisSequencerTest, RedisVersionedValueTest</holdfast.client.tests>
   </properties>
 
   <dependencies>

@@ -51,6 +51,11 @@
       <version>3.5.6</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.holdfast</groupId>
+      <artifactId>holdfast-rig</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

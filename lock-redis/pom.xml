@@ -16,11 +16,8 @@
     <!-- The longest tests, of faults in connections, begin first, and nothing waits for them at the end. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
     <forkCount>7</forkCount>
-    <holdfast.redisson.phase>test</holdfast.redisson.phase>
-    <!-- Connections, and one contract of each kind. -->
-    <holdfast.redisson.tests>RedisConnectTest, RedisWithoutHelloTest, RedisReplicaAddressTest, RedisSentinelTest,
-      RedisMeteredTest, RedisStoreFaultTest, RedisNamespaceTest, RedisAclTest,
-      RedisContracts$LeaseStore, RedisContracts$Lock, RedisContracts$ReadWrite, RedisContracts$LockListener</holdfast.redisson.tests>
+    <holdfast.client.tests>RedisConnectTest, RedisWithoutHelloTest, RedisReplicaAddressTest, RedisSentinelTest,
+      RedisMeteredTest, RedisStoreFaultTest, RedisNamespaceTest, RedisAclTest, RedisContracts$*</holdfast.client.tests>
   </properties>
 
   <dependencies>

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Crashes of primaries, and their replicas that are promoted. */
 @Tag("topology")
+@Tag("gate")
 @Timeout(120)
 @ParameterizedClass
 @EnumSource(ClientLibrary.class)

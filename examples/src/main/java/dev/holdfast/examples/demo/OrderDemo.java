@@ -220,8 +220,8 @@ final class OrderDemo extends DemoCommand {
 
     private Supplier<Servers> servers() {
         if (redis != null) return () -> Servers.given(redis);
-        if (sentinel) return () -> new SentinelServers(LocalRedis::start);
-        return cluster ? () -> new ClusterServers(LocalRedis::start) : Servers::start;
+        if (sentinel) return () -> new SentinelServers(LocalRedis::startProcess);
+        return cluster ? () -> new ClusterServers(LocalRedis::startProcess) : Servers::start;
     }
 
     private void checkServers() {

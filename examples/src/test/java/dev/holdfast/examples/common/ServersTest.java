@@ -17,14 +17,15 @@ final class ServersTest {
 
     @Test
     void aReplicaTakesOverBehindSentinels() throws Exception {
-        assertThat(takesOver(() -> new SentinelServers(LocalRedis::start), 4).uri())
+        assertThat(takesOver(() -> new SentinelServers(LocalRedis::startProcess), 4)
+                        .uri())
                 .startsWith("redis-sentinel://127.0.0.1:")
                 .endsWith("/0#demo");
     }
 
     @Test
     void aReplicaTakesOverInACluster() throws Exception {
-        takesOver(() -> new ClusterServers(LocalRedis::start), 3);
+        takesOver(() -> new ClusterServers(LocalRedis::startProcess), 3);
     }
 
     private static Servers takesOver(Supplier<Servers> starter, int lines) throws Exception {

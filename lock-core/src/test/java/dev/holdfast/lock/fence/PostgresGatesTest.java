@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.opentest4j.TestAbortedException;
 
 /** On a real PostgreSQL; the fence gate at each level of isolation it has. */
 class PostgresGatesTest {
@@ -19,8 +18,7 @@ class PostgresGatesTest {
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
-        server = PostgresServer.start()
-                .orElseThrow(() -> new TestAbortedException("no PostgreSQL is installed: its package is postgresql"));
+        server = PostgresServer.start();
     }
 
     @AfterAll

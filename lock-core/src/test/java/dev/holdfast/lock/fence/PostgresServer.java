@@ -1,48 +1,53 @@
 package dev.holdfast.lock.fence;
 
+import dev.holdfast.rig.FoundServer;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
+import org.opentest4j.TestAbortedException;
 
-/** The system's PostgreSQL. */
+/** The PostgreSQL that {@linkplain FoundServer is found}. */
 final class PostgresServer extends DatabaseServer {
-
-    /** Where Debian has it, one directory for each version. */
-    private static final Path DEBIAN = Path.of("/usr/lib/postgresql");
 
     private PostgresServer(Path data, int port, Process server) {
         super(data, "jdbc:postgresql://127.0.0.1:" + port + "/postgres?user=postgres", server);
     }
 
-    /** Starts it; empty if none is installed. */
-    static Optional<PostgresServer> start() throws IOException, InterruptedException {
-        Optional<Path> programs = find("initdb", ofDebian());
-        if (programs.isEmpty()) return Optional.empty();
+    /** Starts it, or aborts the test with the reason if there is none. */
+    static PostgresServer start() throws IOException, InterruptedException {
+        FoundServer found;
+        try {
+            found = FoundServer.postgres();
+        } catch (UncheckedIOException none) {
+            // Surefire counts a class that is aborted before its tests, but does not print why.
+            System.out.println("skipped: " + none.getMessage());
+            throw new TestAbortedException(none.getMessage());
+        }
+        System.out.println(found.origin());
         Path data = Files.createTempDirectory("holdfast-postgres");
         List<String> user = otherUser(data);
-        int created = run(user, programs.get().resolve("initdb"), data, "-U", "postgres", "-A", "trust", "--no-sync")
+        int created = run(
+                        user, found.path().resolveSibling("initdb"), data, "-U", "postgres", "-A", "trust", "--no-sync")
                 .waitFor();
         if (created != 0) throw new IOException("initdb failed with " + created + " in " + data);
         int port = freePort();
-        Process server =
-                run(user, programs.get().resolve("postgres"), data, "-p", "" + port, "-h", "127.0.0.1", "-k", "", "-F");
+        Process server = run(
+                user,
+                found.path().resolveSibling("postgres"),
+                data,
+                "-p",
+                "" + port,
+                "-h",
+                "127.0.0.1",
+                "-k",
+                "",
+                "-F");
         PostgresServer started = new PostgresServer(data, port, server);
         started.await();
-        return Optional.of(started);
-    }
-
-    private static List<Path> ofDebian() throws IOException {
-        if (!Files.isDirectory(DEBIAN)) return List.of();
-        try (Stream<Path> versions = Files.list(DEBIAN)) {
-            return versions.sorted(Comparator.reverseOrder())
-                    .map(version -> version.resolve("bin"))
-                    .toList();
-        }
+        return started;
     }
 
     /** PostgreSQL refuses to run as root. */

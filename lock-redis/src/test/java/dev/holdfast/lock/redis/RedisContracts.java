@@ -39,26 +39,17 @@ import dev.holdfast.lock.contract.SerialThreadsContract;
 import dev.holdfast.lock.contract.SharedStoreContract;
 import dev.holdfast.lock.contract.YieldRequestContract;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 
 /** The contracts on a Redis. */
 class RedisContracts {
 
-    @InTheMatrix
+    @Tag("slow")
     static class Closing extends ClosingContract implements OnRedis {}
 
     @Tag("slow")
     static class Conversion extends ConversionContract implements OnRedis {}
 
-    static class DeadWaiter extends DeadWaiterContract implements OnRedis {
-        /** Takes nine seconds; {@link WaiterAskedScriptsTest} has the quick part of it. */
-        @Override
-        @Test
-        @Tag("topology")
-        protected void aWaiterThatStandsStillBlocksNobodyForLong() {
-            super.aWaiterThatStandsStillBlocksNobodyForLong();
-        }
-    }
+    static class DeadWaiter extends DeadWaiterContract implements OnRedis {}
 
     static class Deadlock extends DeadlockContract implements OnRedis {}
 
@@ -71,7 +62,7 @@ class RedisContracts {
 
     static class JavaLock extends JavaLockContract implements OnRedis {}
 
-    @InTheMatrix
+    @Tag("slow")
     static class JavaReadWriteLock extends JavaReadWriteLockContract implements OnRedis {}
 
     @Tag("slow")
@@ -79,7 +70,7 @@ class RedisContracts {
 
     static class LeaderListener extends LeaderListenerContract implements OnRedis {}
 
-    @InTheMatrix
+    @Tag("slow")
     static class LeaderTask extends LeaderTaskContract implements OnRedis {}
 
     @Tag("slow")
@@ -106,7 +97,7 @@ class RedisContracts {
     @Tag("slow")
     static class LockWait extends LockWaitContract implements OnRedis {}
 
-    @InTheMatrix
+    @Tag("slow")
     static class MinimumHold extends MinimumHoldContract implements OnRedis {}
 
     static class MultiLock extends MultiLockContract implements OnRedis {}
@@ -117,19 +108,19 @@ class RedisContracts {
 
     static class ReadWrite extends ReadWriteContract implements OnRedis {}
 
-    @InTheMatrix
+    @Tag("slow")
     static class ReadWriteFault extends ReadWriteFaultContract implements OnRedis {}
 
     static class Reconnect extends ReconnectContract implements OnRedis {}
 
     static class Retention extends RetentionContract implements OnRedis {}
 
-    @InTheMatrix
+    @Tag("slow")
     static class RunOnce extends RunOnceContract implements OnRedis {}
 
     static class Semaphore extends SemaphoreContract implements OnRedis {}
 
-    @InTheMatrix
+    @Tag("slow")
     static class SemaphoreFault extends SemaphoreFaultContract implements OnRedis {}
 
     @Tag("slow")

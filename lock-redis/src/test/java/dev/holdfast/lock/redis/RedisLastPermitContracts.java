@@ -24,21 +24,18 @@ class RedisLastPermitContracts {
         }
     }
 
-    @InTheMatrix
     @Tag("slow")
     static class Lease extends LeaseContract implements LastPermit {}
 
-    @InTheMatrix
     @Tag("slow")
     static class LeaseFault extends LeaseFaultContract implements LastPermit {}
 
-    @InTheMatrix
+    @Tag("slow")
     static class Lock extends LockContract implements LastPermit {}
 
-    @InTheMatrix
+    @Tag("slow")
     static class LockBadInput extends LockBadInputContract implements LastPermit {}
 
-    @InTheMatrix
     @Tag("slow")
     static class LockCancellation extends LockCancellationContract implements LastPermit {}
 
@@ -47,13 +44,12 @@ class RedisLastPermitContracts {
 
     static class FullLease extends FullLeaseContract implements LastPermit {}
 
-    @InTheMatrix
+    @Tag("slow")
     static class LockListener extends LockListenerContract implements LastPermit {}
 
-    @InTheMatrix
     @Tag("slow")
     static class LockWait extends LockWaitContract implements LastPermit {}
 
-    @InTheMatrix
+    @Tag("slow")
     static class MinimumHold extends MinimumHoldContract implements LastPermit {}
 }

@@ -26,28 +26,24 @@ class RedisWriterContracts {
         }
     }
 
-    @InTheMatrix
     @Tag("slow")
     static class Fencing extends FencingContract implements Writer {}
 
-    @InTheMatrix
+    @Tag("slow")
     static class JavaLock extends JavaLockContract implements Writer {}
 
-    @InTheMatrix
     @Tag("slow")
     static class Lease extends LeaseContract implements Writer {}
 
-    @InTheMatrix
     @Tag("slow")
     static class LeaseFault extends LeaseFaultContract implements Writer {}
 
-    @InTheMatrix
+    @Tag("slow")
     static class Lock extends LockContract implements Writer {}
 
-    @InTheMatrix
+    @Tag("slow")
     static class LockBadInput extends LockBadInputContract implements Writer {}
 
-    @InTheMatrix
     @Tag("slow")
     static class LockCancellation extends LockCancellationContract implements Writer {}
 
@@ -56,13 +52,12 @@ class RedisWriterContracts {
 
     static class FullLease extends FullLeaseContract implements Writer {}
 
-    @InTheMatrix
+    @Tag("slow")
     static class LockListener extends LockListenerContract implements Writer {}
 
-    @InTheMatrix
     @Tag("slow")
     static class LockWait extends LockWaitContract implements Writer {}
 
-    @InTheMatrix
+    @Tag("slow")
     static class MinimumHold extends MinimumHoldContract implements Writer {}
 }

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The primary crashes, freezes, or is replaced without noticing. Clients find the new primary without a restart. */
 @Tag("topology")
+@Tag("gate")
 @Timeout(180)
 class RedisFailoverTest {
 

@@ -6,16 +6,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A server in a container, for whoever has Docker and no {@code redis-server}. */
+/** A server in a container, for whoever has Docker or Podman and no {@code redis-server}. */
 final class DockerServer implements Machine {
-
-    private static final String IMAGE = "redis:8";
 
     /** Waits for the end of its input, which comes however this JVM ends, and then ends the container. */
     private static final String WATCH = "read -r never; \"$0\" kill \"$1\"";
@@ -29,16 +25,6 @@ final class DockerServer implements Machine {
     /** @param docker the command */
     DockerServer(Path docker) {
         this.docker = docker;
-    }
-
-    /** The command on the PATH, if its engine runs. */
-    static Optional<Path> running() {
-        return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-                .filter(folder -> !folder.isBlank())
-                .map(folder -> Path.of(folder, "docker"))
-                .filter(Files::isExecutable)
-                .findFirst()
-                .filter(docker -> succeeds(List.of(docker.toString(), "version")));
     }
 
     private static boolean succeeds(List<String> command) {
@@ -63,7 +49,8 @@ final class DockerServer implements Machine {
         String published = "127.0.0.1:" + port + ':' + port;
         List<String> all = new ArrayList<>(List.of(docker.toString(), "run", "--rm", "--name", name, "-p", published));
         // Only the published port leads into the container.
-        all.addAll(List.of(IMAGE, "redis-server", "--port", Integer.toString(port), "--protected-mode", "no"));
+        all.addAll(List.of(
+                FoundServer.REDIS_IMAGE, "redis-server", "--port", Integer.toString(port), "--protected-mode", "no"));
         all.addAll(settings);
         line = all;
         restart();
@@ -71,7 +58,7 @@ final class DockerServer implements Machine {
 
     @Override
     public void runSentinel(int port, List<String> settings) {
-        throw Trouble.of("a Sentinel needs a redis-server on the PATH", null);
+        throw new UnsupportedOperationException("a Sentinel cannot reach other servers from its container");
     }
 
     @Override

@@ -28,39 +28,41 @@ public class LocalRedis implements AutoCloseable {
     }
 
     /**
-     * Starts the server of the PATH, or one in Docker if there is none, and returns when it replies.
+     * Starts the server that {@linkplain FoundServer is found}, as a process or in a container, and returns when it replies.
      *
      * @param settings command line arguments such as {@code "--maxmemory-policy", "allkeys-lru"}
      */
     public static LocalRedis start(String... settings) {
-        Machine machine = machine();
+        FoundServer found = FoundServer.redis();
+        if (!found.isEngine()) return startProcess(settings);
+        Machine machine = new DockerServer(found.path());
         return new LocalRedis(launched(machine, List.of(settings)), machine);
     }
 
-    /** As {@link #start(String...)}, with the server of the PATH and this clock. */
+    /** As {@link #start(String...)}, never in a container: for servers that connect to each other. */
+    public static LocalRedis startProcess(String... settings) {
+        Machine machine = process();
+        return new LocalRedis(launched(machine, List.of(settings)), machine);
+    }
+
+    /** As {@link #startProcess(String...)}, with this clock. */
     public static LocalRedis start(ServerClock clock, String... settings) {
         Machine machine = clock.machine();
         return new LocalRedis(launched(machine, List.of(settings)), machine);
     }
 
     /**
-     * Starts a Sentinel with the program of the PATH.
+     * Starts a Sentinel as a process.
      *
      * @param settings lines of its configuration file, without the port
      */
     public static LocalRedis startSentinel(String... settings) {
-        Machine machine = machine();
+        Machine machine = process();
         return new LocalRedis(launchedSentinel(machine, List.of(settings)), machine);
     }
 
-    private static Machine machine() {
-        return ServerProcess.programs()
-                .findFirst()
-                .<Machine>map(ServerProcess::new)
-                .or(() -> DockerServer.running().map(DockerServer::new))
-                .orElseThrow(
-                        () -> Trouble.of("no redis-server is on the PATH, and no Docker is running; install the package"
-                                + " redis-server, or redis with Homebrew"));
+    private static Machine process() {
+        return new ServerProcess(FoundServer.redisProgram().path());
     }
 
     /** Starts a server in this machine, and returns its address when it replies. */

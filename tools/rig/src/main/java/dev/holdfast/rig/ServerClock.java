@@ -36,12 +36,10 @@ public final class ServerClock {
 
     /**
      * Makes a clock, which is right at first. Throws an {@link java.io.UncheckedIOException} with the reason if this
-     * machine cannot: no C compiler, no server on the PATH, or a statically linked one.
+     * machine cannot: no C compiler, no server executable, or a statically linked one.
      */
     public static ServerClock create() {
-        Path program = ServerProcess.programs()
-                .findFirst()
-                .orElseThrow(() -> Trouble.of("no redis-server is on the PATH whose clock could be set"));
+        Path program = FoundServer.redisProgram().path();
         try {
             Path folder = ScratchFolder.create("clock");
             ServerClock clock = new ServerClock(program, compiledShim(folder), folder.resolve("clock"));

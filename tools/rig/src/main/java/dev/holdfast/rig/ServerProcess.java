@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A server as a process of this machine, in a folder of its own. */
@@ -34,15 +33,6 @@ public final class ServerProcess implements Machine {
     public ServerProcess(Path program, Map<String, String> environment) {
         this.program = program;
         this.environment = environment;
-    }
-
-    /** The servers on the PATH, those that are called {@code redis-server} first. */
-    public static Stream<Path> programs() {
-        String[] folders = System.getenv().getOrDefault("PATH", "").split(File.pathSeparator);
-        return Stream.of("redis-server", "valkey-server")
-                .flatMap(name ->
-                        Stream.of(folders).filter(folder -> !folder.isBlank()).map(folder -> Path.of(folder, name)))
-                .filter(Files::isExecutable);
     }
 
     @Override

@@ -20,7 +20,7 @@ final class LocalRedisTest {
         private Owner() {}
 
         public static void main(String[] args) throws Exception {
-            try (LocalRedis server = LocalRedis.start()) {
+            try (LocalRedis server = LocalRedis.startProcess()) {
                 System.out.println("server " + servers().get(0).pid());
                 System.in.read();
                 assertThat(server.uri()).isNotBlank();
@@ -55,7 +55,7 @@ final class LocalRedisTest {
     @Test
     void closedOneHasEndedWithItsWatch() throws Exception {
         List<ProcessHandle> before = ProcessHandle.current().children().toList();
-        LocalRedis server = LocalRedis.start();
+        LocalRedis server = LocalRedis.startProcess();
         List<ProcessHandle> started = ProcessHandle.current()
                 .children()
                 .filter(child -> !before.contains(child))

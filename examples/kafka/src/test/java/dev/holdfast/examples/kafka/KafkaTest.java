@@ -41,6 +41,7 @@ import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
  * the database writes down each change, so that a repeated or early one would be seen.
  */
 @Tag("demo")
+@Tag("gate")
 class KafkaTest {
 
     private static final int ACCOUNTS = 5;

@@ -103,8 +103,8 @@ final class RunTest {
     @Tag("topology")
     @Timeout(180)
     void primaryIsKilledAndAnotherServerTakesOver(boolean cluster) throws Exception {
-        Supplier<Servers> servers =
-                () -> cluster ? new ClusterServers(LocalRedis::start) : new SentinelServers(LocalRedis::start);
+        Supplier<Servers> servers = () ->
+                cluster ? new ClusterServers(LocalRedis::startProcess) : new SentinelServers(LocalRedis::startProcess);
         LiveState result = run(new Settings(servers, 2, 3, 8, 2_000, 200, false, false, true, orders(2_000, 40)));
         assertThat(result.verdict()).filteredOn(finding -> !finding.passed()).isEmpty();
         Finding killed = result.verdict().stream()

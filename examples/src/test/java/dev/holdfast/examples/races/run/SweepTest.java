@@ -27,7 +27,7 @@ final class SweepTest {
 
     @Test
     void nothingIsLeftOnACluster() throws Exception {
-        try (Cluster<LocalRedis> cluster = new Cluster<>(LocalRedis::start)) {
+        try (Cluster<LocalRedis> cluster = new Cluster<>(LocalRedis::startProcess)) {
             cluster.form(3, 0);
             race(cluster.uri(), cluster.servers());
             assertThat(keys(cluster.servers())).isEmpty();

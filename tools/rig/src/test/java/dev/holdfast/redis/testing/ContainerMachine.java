@@ -5,13 +5,11 @@ import dev.holdfast.rig.Machine;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
-import org.opentest4j.TestAbortedException;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
 import org.testcontainers.images.builder.Transferable;
@@ -27,26 +25,27 @@ final class ContainerMachine implements Machine {
     private static final String SERVER = "exec $(command -v valkey-server || command -v redis-server) \"$@\"";
 
     private static final String SENTINEL_FILE = "/tmp/sentinel.conf";
+    private static final String UNIX = "unix://";
+    private static final String HOST = System.getenv().getOrDefault("DOCKER_HOST", UNIX + "/var/run/docker.sock");
 
     private final String image;
     private @Nullable GenericContainer<?> container;
     private volatile boolean frozen;
 
-    /** @throws TestAbortedException if there is no Docker */
     ContainerMachine(String image) {
         this.image = image;
-        String given = System.getenv("DOCKER_HOST");
-        if (given == null) mustListen(Path.of("/var/run/docker.sock"));
+        // A failure: tests that are skipped would make the build green.
+        if (!hasEngine()) throw new IllegalStateException("no Docker for " + image + ": nobody listens at " + HOST);
     }
 
     /** Checked here, because Testcontainers takes minutes to find out. */
-    private static void mustListen(Path socket) {
-        try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-            if (channel.isConnected()) return;
+    static boolean hasEngine() {
+        if (!HOST.startsWith(UNIX)) return true;
+        try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(HOST.substring(UNIX.length())))) {
+            return channel.isConnected();
         } catch (IOException e) {
-            // Reported below.
+            return false;
         }
-        throw new TestAbortedException("no Docker: nobody listens to " + socket + ", and DOCKER_HOST is not set");
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.holdfast.redis.testing;
 
+import dev.holdfast.rig.FoundServer;
 import dev.holdfast.rig.LocalRedis;
 import dev.holdfast.rig.Machine;
 import dev.holdfast.rig.ServerProcess;
@@ -9,6 +10,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.opentest4j.TestAbortedException;
@@ -18,8 +21,8 @@ import org.opentest4j.TestAbortedException;
  *
  * <p>The server is chosen in this order: {@code -Dholdfast.redis.uri}, if set (the tests delete its data, and tests
  * that stop, kill or configure a server are skipped); {@code -Dholdfast.redis.server}, which is {@code image:NAME}
- * for a container or {@code program:PATH} for a binary; {@code redis-server} or {@code valkey-server} on the PATH, which
- * has to be 7.0 or later. The choice and its reason are printed once.
+ * for a container or {@code program:PATH} for a binary; the one that {@linkplain FoundServer is found}.
+ * The choice and its reason are printed once.
  */
 public final class RedisServer extends LocalRedis {
 
@@ -30,7 +33,7 @@ public final class RedisServer extends LocalRedis {
 
     private static final ReentrantLock ONCE = new ReentrantLock();
     private static final Map<String, RedisServer> SHARED = new HashMap<>();
-    private static final Map<String, Binary> BINARIES = new HashMap<>();
+    private static final Set<String> ANNOUNCED = ConcurrentHashMap.newKeySet();
 
     private RedisServer(URI uri, @Nullable Machine machine) {
         super(uri, machine);
@@ -85,7 +88,7 @@ public final class RedisServer extends LocalRedis {
         if (given() != null) {
             throw new TestAbortedException("needs servers of its own, and holdfast.redis.uri names one to share");
         }
-        Machine machine = machine(choice());
+        Machine machine = machine(choice(), List.of(settings));
         return new RedisServer(launchedSentinel(machine, List.of(settings)), machine);
     }
 
@@ -111,30 +114,26 @@ public final class RedisServer extends LocalRedis {
     }
 
     private static RedisServer launch(List<String> settings) {
-        Machine machine = machine(choice());
+        Machine machine = machine(choice(), settings);
         return new RedisServer(launched(machine, settings), machine);
     }
 
-    private static Machine machine(String choice) {
+    private static Machine machine(String choice, List<String> settings) {
         if (choice.startsWith(IMAGE)) return new ContainerMachine(choice.substring(IMAGE.length()));
-        if (choice.equals("usual") || choice.startsWith(PROGRAM))
-            return new ServerProcess(Path.of(binary(choice).path()));
-        throw new IllegalArgumentException("holdfast.redis.server must be image:NAME or program:PATH");
+        if (choice.startsWith(PROGRAM)) return new ServerProcess(Path.of(choice.substring(PROGRAM.length())));
+        if (!choice.equals("usual"))
+            throw new IllegalArgumentException("holdfast.redis.server must be image:NAME or program:PATH");
+        FoundServer found = FoundServer.redis();
+        if (found.isEngine() && !fitsInContainer(settings)) found = FoundServer.redisProgram();
+        if (ANNOUNCED.add(found.origin())) System.out.println(found.origin());
+        return found.isEngine() ? new ContainerMachine(FoundServer.REDIS_IMAGE) : new ServerProcess(found.path());
     }
 
-    private static Binary binary(String choice) {
-        ONCE.lock();
-        try {
-            return BINARIES.computeIfAbsent(choice, which -> {
-                Binary binary = which.equals("usual")
-                        ? Binary.usual()
-                        : new Binary(which.substring(PROGRAM.length()), "as holdfast.redis.server says");
-                System.out.println("redis for tests: " + binary.path() + ", " + binary.why());
-                return binary;
-            });
-        } finally {
-            ONCE.unlock();
-        }
+    /** A container shares the host's network only on Linux, and never its files. */
+    private static boolean fitsInContainer(List<String> settings) {
+        return System.getProperty("os.name").equals("Linux")
+                && settings.stream().noneMatch(setting -> setting.contains("/"))
+                && ContainerMachine.hasEngine();
     }
 
     /**

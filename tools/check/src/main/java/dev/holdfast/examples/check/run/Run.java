@@ -96,7 +96,9 @@ public final class Run implements AutoCloseable {
 
     private Servers servers() {
         ServerClock set = clock;
-        Launcher<LocalRedis> launcher = set == null ? LocalRedis::start : arguments -> LocalRedis.start(set, arguments);
+        // Servers in containers cannot reach each other, and lose their files.
+        Launcher<LocalRedis> launcher =
+                set == null ? LocalRedis::startProcess : arguments -> LocalRedis.start(set, arguments);
         String name = settings.setUp().text();
         return switch (settings.setUp()) {
             case GIVEN -> Servers.given(settings.redis().toArray(String[]::new));
