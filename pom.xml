@@ -295,8 +295,8 @@
           </configuration>
         </plugin>
         <plugin>
-          <!-- Programs compiled against the released version keep linking and compiling. Its public signatures are kept
-               in src/test/api/released.jar, without code. -->
+          <!-- Programs compiled against the released version keep linking and compiling. Its exported packages are kept
+               in src/test/api/released.jar, which tools/released-api writes. -->
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
           <version>0.27.0</version>
@@ -313,10 +313,6 @@
             </newVersion>
             <parameter>
               <accessModifier>protected</accessModifier>
-              <excludes>
-                <!-- Not public, and reported all the same. -->
-                <exclude>dev.holdfast.lock.MultiLock#MultiLock(dev.holdfast.lock.Client,java.util.List,dev.holdfast.lock.LeaseOptions)</exclude>
-              </excludes>
               <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
               <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
               <onlyModified>true</onlyModified>

@@ -15,7 +15,7 @@ concurrency:
 jobs:
   verify:
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
@@ -27,6 +27,9 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
+      # One job has a Redis on the PATH; the other takes the runner's Docker, as a fresh machine does.
+      - if: matrix.java == 17
+        run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends redis-server
       - run: .ci/run
       - uses: actions/upload-artifact@v4
         if: failure()
@@ -35,3 +38,4 @@ jobs:
           path: |
             **/target/surefire-reports
             **/target/test-*.log
+            target/check

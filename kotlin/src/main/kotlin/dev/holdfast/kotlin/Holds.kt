@@ -76,6 +76,7 @@ private suspend fun <L : Lease, T> holdingIfAny(grant: CompletionStage<Optional<
     await(grant) { it.orElse(null) }.orElse(null)?.let { holding(it, block) }
 
 /** Waits for a grant. A lease that comes at the moment of a cancellation has nobody else to release it. */
+@Suppress("TooGenericExceptionCaught") // cleans up, and rethrows
 private suspend fun <V> await(grant: CompletionStage<V>, leaseOf: (V) -> Lease?): V {
     val future = grant.toCompletableFuture()
     try {
@@ -86,6 +87,8 @@ private suspend fun <V> await(grant: CompletionStage<V>, leaseOf: (V) -> Lease?)
     }
 }
 
+// The lease is released whatever the block throws.
+@Suppress("TooGenericExceptionCaught", "InstanceOfCheckForException", "ThrowsCount")
 private suspend fun <L : Lease, T> holding(lease: L, block: suspend (L) -> T): T {
     val loss = AtomicReference<LeaseLostException>()
     val result =
