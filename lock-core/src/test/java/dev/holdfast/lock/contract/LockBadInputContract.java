@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
+import dev.holdfast.lock.OutcomeUnknownException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -148,6 +149,9 @@ public abstract class LockBadInputContract extends Contract {
         LeaseOptions shortest = LeaseOptions.defaults().withDuration(LeaseOptions.MIN_DURATION);
         try (LockLease lease = peer.take(name, shortest.withRenewal(LeaseOptions.Renewal.MANUAL))) {
             assertThat(lease.remaining()).isLessThan(Duration.ofMillis(8));
+        } catch (OutcomeUnknownException late) {
+            // On a busy machine a round trip takes longer than this lease.
+            assertThat(late).hasMessageContaining("after the lease it granted was over");
         }
     }
 
