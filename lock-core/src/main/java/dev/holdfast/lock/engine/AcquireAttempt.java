@@ -19,6 +19,7 @@ import dev.holdfast.lock.spi.Reply;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -170,9 +171,9 @@ final class AcquireAttempt {
         longestLease = StoreLease.longest(idle.options);
     }
 
-    /** The connections are new. No grant is used under the present id any more, since a copy of this process may have it too. */
-    void resumed(List<Runnable> actions) {
-        if (client.store.replacesOwners()) nextOwner = client.successorOf(owner);
+    /** As {@link LocalResource#resumed}. With new ids, no grant is used under the present one any more. */
+    void resumed(boolean newIds, List<Runnable> actions) {
+        if (newIds) nextOwner = client.successorOf(owner);
         askNow(actions);
     }
 
@@ -216,7 +217,10 @@ final class AcquireAttempt {
         actions.add(() -> Futures.ask(() -> stale.isEmpty()
                         ? send(from, id, lease, queue, sent.nanos() - since)
                         : leaveAll(stale)
-                                .thenCompose(left -> send(from, id, lease, queue, client.time.nanos() - since)))
+                                .thenCompose(left -> resource.callUnderMutex(after -> hasEnded())
+                                        ? CompletableFuture.failedFuture(
+                                                new CancellationException("the attempt was abandoned"))
+                                        : send(from, id, lease, queue, client.time.nanos() - since)))
                 .whenComplete((reply, failure) ->
                         resource.runUnderMutex(after -> answered(question, sent, lease, reply, failure, after))));
     }
@@ -280,6 +284,7 @@ final class AcquireAttempt {
         if (reply != null) {
             if (staleOwners.isEmpty()) client.claims.replied(sent.nanos(), client.time.nanos());
             staleOwners = List.of();
+            hasAnswered |= !(reply instanceof Reply.NotHolder);
             mayBeInStore |= reply instanceof Reply.Granted;
             settleYield(reply instanceof Reply.NotHolder, actions);
         }
@@ -301,14 +306,12 @@ final class AcquireAttempt {
             ask(actions);
         } else {
             Arrival arrival = offered != 0 ? Arrival.MESSAGE : answers.wasBusy() ? Arrival.POLL : Arrival.FRESH;
-            hasAnswered = true;
             acceptGrant(granted.grant(), sent, lease, arrival, null, actions);
         }
     }
 
     private void answeredBusy(Question question, Reply.Busy busy, List<Runnable> actions) {
         boolean isFirst = !answers.wasBusy();
-        hasAnswered = true;
         answers = StoreAnswers.BUSY;
         // A smaller number shows that the reply is older than the grant.
         if (offered != 0 && busy.lastGrant() >= offered) missedClaim(actions);

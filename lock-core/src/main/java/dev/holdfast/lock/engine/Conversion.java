@@ -225,7 +225,7 @@ final class Conversion {
     private void notHolder() {
         if (from.storeLease.ownerIds().size() > 1) {
             keepOldHold(() -> from.resource.runUnderMutex(actions -> {
-                if (from.isHeld()) from.storeLease.confirm(actions);
+                if (from.isHeld()) from.storeLease.confirm(true, actions);
             }));
             client.renewals.send();
             unconfirmed();

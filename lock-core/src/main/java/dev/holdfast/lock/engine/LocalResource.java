@@ -243,12 +243,16 @@ final class LocalResource {
         });
     }
 
-    /** Asks the store about all that is held and waited for: messages may have been lost, and the server may be another one. */
-    void resumed() {
+    /**
+     * Asks the store about all that is held and waited for: messages may have been lost, and the server may be another one.
+     *
+     * @param newIds whether to replace the owner ids, which a copy of this process may have too
+     */
+    void resumed(boolean newIds) {
         runUnderMutex(actions -> {
             loseExpired(actions);
-            for (StoreLease storeLease : storeLeases.all()) storeLease.confirm(actions);
-            if (attempt != null) attempt.resumed(actions);
+            for (StoreLease storeLease : storeLeases.all()) storeLease.confirm(newIds, actions);
+            if (attempt != null) attempt.resumed(newIds, actions);
         });
     }
 
@@ -513,7 +517,7 @@ final class LocalResource {
     private void recover() {
         runUnderMutex(actions -> {
             loseExpired(actions);
-            for (StoreLease storeLease : storeLeases.all()) storeLease.confirm(actions);
+            for (StoreLease storeLease : storeLeases.all()) storeLease.confirm(false, actions);
             AcquireAttempt broken = attempt;
             if (broken != null) broken.abandon(actions);
             attempt = null;

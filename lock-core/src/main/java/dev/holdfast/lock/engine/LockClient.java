@@ -14,6 +14,7 @@ import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.Deadline;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.Gaps;
 import dev.holdfast.lock.internal.Listeners;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.introspect.ClientQueries;
@@ -334,7 +335,8 @@ public final class LockClient implements GrantListener {
         releases.resumed();
         // Another process may have been copied from this one, with all ids. From now on it draws others.
         lastOwner.set(random.getAsLong() >>> UNUSED_BITS);
-        resources.values().forEach(LocalResource::resumed);
+        boolean newIds = store.replacesOwners() && Gaps.mayBeCopy();
+        resources.values().forEach(resource -> resource.resumed(newIds));
         renewals.send();
     }
 

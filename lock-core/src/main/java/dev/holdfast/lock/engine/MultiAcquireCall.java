@@ -7,6 +7,7 @@ import dev.holdfast.lock.LockListener.Refusal;
 import dev.holdfast.lock.LockTracer;
 import dev.holdfast.lock.MultiLock;
 import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.AskedAt;
 import dev.holdfast.lock.internal.Blocking;
@@ -186,7 +187,7 @@ public final class MultiAcquireCall {
         Duration lease = StoreLease.longest(options);
         AskedAt sent = AskedAt.now(client.time);
         Futures.ask(() -> client.store.acquireAll(names, owners, lease)).whenComplete((grants, failure) -> {
-            if (failure != null) notTaken(names, owners, Futures.cause(failure));
+            if (failure != null) notTaken(names, owners, sent, Futures.cause(failure));
             else if (grants.size() == names.size()) taken(requests, owners, grants, sent.plus(lease));
             // The store says whether a name may only be retained, here or elsewhere. Otherwise a caller that does
             // not wait must not take some of the names for a moment, and so keep others from them.
@@ -204,15 +205,25 @@ public final class MultiAcquireCall {
         next();
     }
 
-    private void notTaken(List<String> names, List<OwnerId> owners, Throwable failure) {
+    /** Goes on one name after the other, which retries within the client's patience and reports a failure that persists. */
+    private void notTaken(List<String> names, List<OwnerId> owners, AskedAt sent, Throwable failure) {
         // As for names in several slots of a cluster.
         together &= !(failure instanceof UnsupportedOperationException);
-        if (!(failure instanceof BackendUnavailableException) && !(failure instanceof UnsupportedOperationException))
-            for (int i = 0; i < owners.size(); i++)
-                RetryingRelease.leaveAgain(client, names.get(i), owners.get(i), StoreLease.longest(options));
-        // One after the other: this retries within the client's patience, and reports the cause if the failure
-        // persists.
-        takeOne();
+        if (failure instanceof BackendUnavailableException || failure instanceof UnsupportedOperationException) {
+            takeOne();
+            return;
+        }
+        // The request may have been executed. Its releases come first, or the call would find the names taken by
+        // itself.
+        List<CompletableFuture<ReleaseOutcome>> undone = IntStream.range(0, owners.size())
+                .mapToObj(i ->
+                        RetryingRelease.leaveAgain(client, names.get(i), owners.get(i), StoreLease.longest(options)))
+                .toList();
+        CompletableFuture.allOf(undone.toArray(CompletableFuture<?>[]::new)).thenRun(() -> {
+            boolean unanswered = undone.stream().anyMatch(each -> each.join() == ReleaseOutcome.UNKNOWN);
+            if (unanswered && sent.elapsed(client.time) >= client.patience.toNanos()) fail(failure);
+            else takeOne();
+        });
     }
 
     // ---- one name after the other

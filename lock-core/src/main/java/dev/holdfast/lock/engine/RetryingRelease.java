@@ -119,7 +119,7 @@ final class RetryingRelease {
      * As {@link #leave}, for an owner whose last question may still reach the store. Completes after the first answer;
      * the repetitions follow.
      */
-    static CompletableFuture<?> leaveAgain(LockClient client, String name, OwnerId owner, Duration lease) {
+    static CompletableFuture<ReleaseOutcome> leaveAgain(LockClient client, String name, OwnerId owner, Duration lease) {
         long now = client.time.nanos();
         return new RetryingRelease(client, name, owner, lease, null, now, REPEATS, now).send();
     }

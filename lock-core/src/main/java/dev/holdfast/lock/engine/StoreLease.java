@@ -402,15 +402,14 @@ final class StoreLease implements Runnable {
     }
 
     /**
-     * Asks the store whether it still has the lease, and to give it an id that no copy of this process has. A lease with manual
+     * Asks the store whether it still has the lease, if wanted under an id that no copy of this process has. A lease with manual
      * renewal does not become longer by that.
      */
-    void confirm(List<Runnable> actions) {
+    void confirm(boolean newId, List<Runnable> actions) {
         // A conversion asks anyway.
         if (reserved) return;
         OwnerIds known = ids;
-        if (client.store.replacesOwners())
-            ids = (known == null ? OwnerIds.of(owner) : known).with(client.successorOf(owner));
+        if (newId) ids = (known == null ? OwnerIds.of(owner) : known).with(client.successorOf(owner));
         revalidate(client.time.nanos(), actions);
     }
 

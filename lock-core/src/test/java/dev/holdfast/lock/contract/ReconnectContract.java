@@ -153,7 +153,7 @@ public abstract class ReconnectContract extends Contract {
         peer.take(name, retained).close();
         peer.wire().fault(Verb.RENEW, Fault.DONE_IN_SILENCE);
         peer.wire().resumed();
-        assertThat(peer.lock(name, longManual()).tryAcquire()).isPresent();
+        assertThat(await(peer.lock(name, longManual()).tryAcquireAsync())).isPresent();
     }
 
     @ParameterizedTest

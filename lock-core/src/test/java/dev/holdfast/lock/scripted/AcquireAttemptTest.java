@@ -200,6 +200,41 @@ class AcquireAttemptTest extends Scripted {
     }
 
     @Test
+    void aSlowGrantIsReleasedIfItCannotBeRequestedAgain() {
+        CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
+        Question asked = store.next("acquire");
+        after(millis(16_000));
+        asked.granted(5);
+        store.next("acquire").turnedAway();
+        assertThat(stage).isCompletedExceptionally();
+        assertThat(store.next("leave").owner()).isEqualTo(asked.owner());
+    }
+
+    @Test
+    void aNewOwnerIdIsNotSentAfterItsCallerHasGivenUp() {
+        store.replacesOwners = true;
+        CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
+        store.next("acquire").busy(1, LEASE);
+        store.resumed();
+        Question leave = store.next("leave");
+        stage.cancel(true);
+        int sent = store.all.size();
+        leave.is(false);
+        assertThat(store.all).hasSize(sent);
+    }
+
+    @Test
+    void severalLocksAreRequestedAgainOnlyAfterTheUnansweredRequestWasUndone() {
+        locks.all("a", "b").tryAcquireAsync();
+        store.next("acquireAll").unknown();
+        store.next("leave").is(true);
+        Question last = store.next("leave");
+        store.nothing();
+        last.is(true);
+        store.next("acquire");
+    }
+
+    @Test
     void theNextPollsWhenTheClaimAheadEndsAlsoIfItsRequestWasInFlight() {
         acquire(AUTOMATIC);
         Question asked = store.next("acquire");

@@ -7,6 +7,7 @@ import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.PermitLease;
 import dev.holdfast.lock.ReleaseOutcome;
+import dev.holdfast.lock.internal.Gaps;
 import dev.holdfast.lock.scripted.ScriptedStore.Question;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -259,6 +260,14 @@ class StoreLeaseTest extends Scripted {
         retry.is(true);
         after(lease.remaining().minusNanos(1));
         store.nothing();
+    }
+
+    @Test
+    void anEvictionRevalidatesALeaseUnderTheSameId() {
+        store.replacesOwners = true;
+        held(AUTOMATIC, 5);
+        Gaps.runWithoutGap(store::resumed);
+        assertThat(store.next("renew").owner()).isEqualTo(store.all.get(0).owner());
     }
 
     @Test

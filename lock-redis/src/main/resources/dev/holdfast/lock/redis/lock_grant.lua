@@ -34,7 +34,7 @@ local function quit(owner)
   end
 end
 
--- The time that grants are numbered by, for answers: with it a client knows how old a grant is that it hears of later.
+-- The time that grants are numbered by, for Reply.Busy.
 local function clock_now()
   local time = redis.call('TIME')
   return time[1] .. string.sub('00000' .. time[2], -6)

@@ -85,7 +85,7 @@ public final class CheckedPubSub implements PubSubConnection {
         this.messages = messages;
         this.time = time;
         this.clock = new ServerClock(time);
-        this.evictions = new EvictionWatch(commands, time, this::askForAll);
+        this.evictions = new EvictionWatch(commands, time, () -> Gaps.runWithoutGap(this::askForAll));
         this.timers = new TimerQueue(time);
         commands.whenReopened(this::checkNow);
     }
