@@ -7,6 +7,7 @@ import dev.holdfast.lock.inspect.Inspection.Holder;
 import dev.holdfast.lock.inspect.Inspector;
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.HolderInspector;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.NamePage;
@@ -62,7 +63,10 @@ final class ClientInspector implements Inspector {
     }
 
     private CompletionStage<Inspection> inspect(Subject subject, boolean withWaiters) {
-        return standing(subject).thenCompose(standing -> {
+        CompletionStage<Standing> read = !withWaiters && self.store() instanceof HolderInspector store
+                ? self.ask(() -> store.inspectHolders(subject.kind(), subject.name()))
+                : standing(subject);
+        return read.thenCompose(standing -> {
             Set<String> clients = new LinkedHashSet<>();
             standing.holders().forEach(each -> clients.add(each.owner().client()));
             if (withWaiters)

@@ -1,6 +1,7 @@
 package dev.holdfast.lock.redis;
 
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.LeaseStore.Leave;
@@ -22,16 +23,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Combines renewals or releases that are due together into few commands. A batch has locks with the same lease time
- * and, in a cluster, the same slot. Other kinds of names are sent separately, and so are operations that cause the
- * server to refuse a whole batch. A release travels here as a renewal for no time.
+ * and, in a cluster, the same slot; or it renews permits or readers of one name. Anything else is sent separately, and so
+ * are operations that cause the server to refuse a whole batch. A release travels here as a renewal for no time.
  */
 final class LockBatches {
 
     /** A server executes nothing else during a script; this many operations take it about a millisecond. */
     private static final int MAX_BATCH = 100;
 
-    /** @param slot always 0 without a cluster */
-    private record Group(Duration lease, int slot) {}
+    /**
+     * What the operations of a batch have in common.
+     *
+     * @param slot always 0 without a cluster
+     * @param shared the semaphore or read/write lock; null for locks
+     */
+    private record Group(Duration lease, int slot, @Nullable Subject shared) {}
 
     private final RedisLeaseStore store;
     private final Script script;
@@ -93,8 +99,12 @@ final class LockBatches {
     }
 
     private CompletionStage<Boolean> add(Renewal operation) {
-        if (operation.owner().mode().kind() != Kind.LOCK) return single.apply(operation);
-        Batch batch = batchFor(operation.lease(), bySlot ? slotOf(operation) : 0);
+        Kind kind = operation.owner().mode().kind();
+        if (kind != Kind.LOCK && script != LockScripts.RENEW_ALL) return single.apply(operation);
+        Batch batch = batchFor(
+                kind == Kind.LOCK
+                        ? new Group(operation.lease(), bySlot ? slotOf(operation) : 0, null)
+                        : new Group(operation.lease(), 0, new Subject(kind, operation.name())));
         CompletionStage<Boolean> answer = batch.add(operation);
         if (batch.isFull()) {
             last = null;
@@ -104,10 +114,9 @@ final class LockBatches {
         return answer;
     }
 
-    private Batch batchFor(Duration lease, int slot) {
+    private Batch batchFor(Group group) {
         Batch batch = last;
-        if (batch == null || batch.group.slot != slot || !batch.group.lease.equals(lease))
-            last = batch = open.computeIfAbsent(new Group(lease, slot), Batch::new);
+        if (batch == null || !batch.group.equals(group)) last = batch = open.computeIfAbsent(group, Batch::new);
         return batch;
     }
 
@@ -140,13 +149,17 @@ final class LockBatches {
         void send() {
             if (operations.size() == 1) sendAlone(0);
             else
-                store.run(script, keys(), args()).whenComplete((reply, failure) -> {
-                    if (failure != null) for (int i = 0; i < answers.size(); i++) fail(i, Futures.cause(failure));
-                    else complete(reply.get(0).replace(";", ""));
-                });
+                store.run(group.shared == null ? script : LockScripts.RENEW_SHARE, keys(), args())
+                        .whenComplete((reply, failure) -> {
+                            if (failure != null)
+                                for (int i = 0; i < answers.size(); i++) fail(i, Futures.cause(failure));
+                            else complete(reply.get(0).replace(";", ""));
+                        });
         }
 
         private List<String> keys() {
+            Subject shared = group.shared;
+            if (shared != null) return KeyLayout.of(shared.kind()).heldKeys(shared.name());
             List<String> together = new ArrayList<>(4 * operations.size());
             for (Renewal operation : operations) together.addAll(keys.apply(operation.name()));
             return together;

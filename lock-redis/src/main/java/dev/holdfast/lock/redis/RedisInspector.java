@@ -1,5 +1,6 @@
 package dev.holdfast.lock.redis;
 
+import dev.holdfast.lock.internal.HolderInspector;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.LeaseInspector;
 import dev.holdfast.lock.spi.NamePage;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * and PUBSUB in addition to those for leases. In a cluster it asks each primary. It does not see subscribers at a
  * replica; this library subscribes only at primaries.
  */
-final class RedisInspector implements LeaseInspector {
+final class RedisInspector implements LeaseInspector, HolderInspector {
 
     private static final int MAX_ENTRIES = 1000;
 
@@ -36,8 +37,18 @@ final class RedisInspector implements LeaseInspector {
 
     @Override
     public CompletionStage<Standing> inspect(Kind kind, String name) {
+        return inspect(kind, name, MAX_ENTRIES);
+    }
+
+    /** The limit is for holders and waiters alike, and only a lock is known to have one holder. */
+    @Override
+    public CompletionStage<Standing> inspectHolders(Kind kind, String name) {
+        return inspect(kind, name, kind == Kind.LOCK ? 1 : MAX_ENTRIES);
+    }
+
+    private CompletionStage<Standing> inspect(Kind kind, String name, int limit) {
         KeyLayout layout = KeyLayout.of(kind);
-        return store.run(layout.inspect, layout.keys(name), List.of(Integer.toString(MAX_ENTRIES)))
+        return store.run(layout.inspect, layout.keys(name), List.of(Integer.toString(limit)))
                 .thenApply(RedisInspector::standing);
     }
 

@@ -117,7 +117,7 @@ public final class RedisLeaseStore implements LeaseStore {
                 .thenApply(RedisLeaseStore::isYes);
     }
 
-    /** Renews up to 100 locks in one command; in a cluster only those of one slot. */
+    /** Renews up to 100 locks in one command, in a cluster only those of one slot; or as many leases of one other name. */
     @Override
     public List<CompletionStage<Boolean>> renewAll(List<Renewal> renewals) {
         return LockBatches.renew(this, transport.server().cluster(), renewals);

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.LeaseStore.Renewal;
+import dev.holdfast.lock.spi.Mode;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.RedisTransport;
@@ -84,6 +86,33 @@ class RenewalBatchesTest {
         assertThat(store.renewAll(renewals)).hasSize(250).allMatch(RenewalBatchesTest::answer);
         assertThat(server.command("INFO", "commandstats")).contains("cmdstat_evalsha:calls=3,");
         assertThat(millisLeft(249)).isGreaterThan(LEASE.toMillis());
+    }
+
+    @Test
+    void aHundredPermitsAreRenewedByOneCommandAndEachHasItsOwnReply() {
+        List<Renewal> renewals = new ArrayList<>();
+        for (int i = 0; i < 250; i++) {
+            OwnerId permit = new OwnerId("a", i, Duration.ofSeconds(3), Mode.permits(1, 250));
+            if (i != 7)
+                store.acquire("pool", permit, LEASE, false)
+                        .toCompletableFuture()
+                        .join();
+            renewals.add(new Renewal("pool", permit, LONGER));
+        }
+        answer(store.renewAll(renewals.subList(0, 1)).get(0));
+        server.command("CONFIG", "RESETSTAT");
+        List<Boolean> held = store.renewAll(renewals).stream()
+                .map(RenewalBatchesTest::answer)
+                .toList();
+        assertThat(server.command("INFO", "commandstats")).contains("cmdstat_evalsha:calls=3,");
+        for (int i = 0; i < 250; i++) assertThat(held.get(i)).isEqualTo(i != 7);
+        assertThat(store.inspector()
+                        .inspect(Kind.SEMAPHORE, "pool")
+                        .toCompletableFuture()
+                        .join()
+                        .holders())
+                .hasSize(249)
+                .allMatch(holder -> holder.remaining().compareTo(LEASE) > 0);
     }
 
     @Test
