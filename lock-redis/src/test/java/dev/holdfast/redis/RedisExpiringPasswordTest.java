@@ -114,6 +114,7 @@ class RedisExpiringPasswordTest {
         }
     }
 
+    @SuppressWarnings("deprecation") // Redisson 3 has these settings only for each kind of server
     private RedisTransport connect(Supplier<Credentials> source) {
         return switch (ClientLibrary.chosen()) {
             case LETTUCE ->
@@ -129,7 +130,8 @@ class RedisExpiringPasswordTest {
                                 .build());
             case REDISSON -> {
                 Config config = ClientLibrary.config(server.uri());
-                RedissonClient client = Redisson.create(config.setCredentialsResolver(new Resolver()));
+                config.useSingleServer().setCredentialsResolver(new Resolver());
+                RedissonClient client = Redisson.create(config);
                 end = () -> ClientLibrary.end(client);
                 yield RedissonTransport.of(client);
             }

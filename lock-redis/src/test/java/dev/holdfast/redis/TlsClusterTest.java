@@ -219,6 +219,7 @@ class TlsClusterTest {
                         .build());
     }
 
+    @SuppressWarnings("deprecation") // Redisson 3 has these settings only for each kind of server
     private RedisTransport redisson(boolean known) throws MalformedURLException {
         Config config = new Config().setThreads(4).setNettyThreads(4);
         ClusterServersConfig servers = config.useClusterServers()
@@ -228,9 +229,9 @@ class TlsClusterTest {
         // By default it ignores the host names that nodes announce.
         if (named) servers.setNatMapper(node -> new RedisURI(node.getScheme(), "localhost", node.getPort()));
         for (String place : places()) servers.addNodeAddress("rediss://" + place);
-        config.setSslKeystoreType("PKCS12").setSslTrustManagerFactory(authority.trust());
+        servers.setSslKeystoreType("PKCS12").setSslTrustManagerFactory(authority.trust());
         if (known)
-            config.setSslKeystore(authority.store().toUri().toURL()).setSslKeystorePassword(authority.password());
+            servers.setSslKeystore(authority.store().toUri().toURL()).setSslKeystorePassword(authority.password());
         RedissonClient client = Redisson.create(config);
         opened.add(() -> ClientLibrary.end(client));
         return RedissonTransport.of(client, Duration.ofSeconds(20));

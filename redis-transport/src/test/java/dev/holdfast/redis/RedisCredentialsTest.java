@@ -127,13 +127,15 @@ class RedisCredentialsTest {
         return current.get();
     }
 
+    @SuppressWarnings("deprecation") // Redisson 3 has these settings only for each kind of server
     private RedisTransport connect(Supplier<Credentials> credentials) {
         if (ClientLibrary.chosen() == ClientLibrary.LETTUCE)
             return LettuceTransport.builder(server.uri())
                     .connectTimeout(Duration.ofSeconds(20))
                     .credentials(credentials)
                     .connect();
-        Config config = ClientLibrary.config(server.uri()).setCredentialsResolver(address -> {
+        Config config = ClientLibrary.config(server.uri());
+        config.useSingleServer().setCredentialsResolver(address -> {
             Credentials notified = credentials.get();
             return CompletableFuture.completedFuture(
                     new org.redisson.config.Credentials(notified.user(), notified.password()));

@@ -194,6 +194,7 @@ class TlsTest {
         }
     }
 
+    @SuppressWarnings("deprecation") // Redisson 3 has these settings only for each kind of server
     private static Opened open(ClientLibrary library, String host, boolean trusting, boolean known)
             throws MalformedURLException {
         String uri = "rediss://" + host + ":" + port;
@@ -205,10 +206,10 @@ class TlsTest {
         }
         if (library == ClientLibrary.JEDIS)
             return new Opened(JedisTransport.connect(uri, jedis(trusting, known)), () -> {});
-        Config config = ClientLibrary.config(uri).setSslKeystoreType("PKCS12");
-        config.useSingleServer().setAddress(uri).setRetryAttempts(0);
-        if (trusting) config.setSslTrustManagerFactory(authority.trust());
-        if (known) config.setSslKeystore(clientOnly()).setSslKeystorePassword(authority.password());
+        Config config = ClientLibrary.config(uri);
+        config.useSingleServer().setAddress(uri).setRetryAttempts(0).setSslKeystoreType("PKCS12");
+        if (trusting) config.useSingleServer().setSslTrustManagerFactory(authority.trust());
+        if (known) config.useSingleServer().setSslKeystore(clientOnly()).setSslKeystorePassword(authority.password());
         RedissonClient client = Redisson.create(config);
         try {
             return new Opened(RedissonTransport.of(client, Duration.ofSeconds(20)), () -> ClientLibrary.end(client));

@@ -15,6 +15,7 @@ import dev.holdfast.redis.testing.ClientLibrary;
 import dev.holdfast.redis.testing.FaultProxy;
 import dev.holdfast.redis.testing.FaultProxy.Cut;
 import dev.holdfast.redis.testing.RedisServer;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
@@ -32,7 +34,7 @@ import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
 import org.redisson.client.codec.LongCodec;
 import org.redisson.config.Config;
-import org.redisson.config.NameMapper;
+import org.redisson.config.SingleServerConfig;
 
 /** A transport over the client of an application that also uses it for other things. */
 @Timeout(60)
@@ -94,18 +96,28 @@ class RedissonTransportTest {
     }
 
     @Test
-    void theApplicationsNameMapperAndCodecDoNotApply() {
-        config.setCodec(LongCodec.INSTANCE).setNameMapper(new NameMapper() {
-            @Override
-            public String map(String name) {
-                return "mine:" + name;
-            }
+    void aClientWithoutANameMapperCausesNoWarning() {
+        client = Redisson.create(config);
 
-            @Override
-            public String unmap(String name) {
-                return name.substring("mine:".length());
-            }
-        });
+        assertThat(Primary.of(client).mapsNames()).isFalse();
+    }
+
+    @Test
+    void theApplicationsNameMapperAndCodecDoNotApply() throws ReflectiveOperationException {
+        config.setCodec(LongCodec.INSTANCE);
+        // The mapper's interface is in another package in Redisson 3.
+        Method setter = Stream.of(SingleServerConfig.class.getMethods())
+                .filter(method -> method.getName().equals("setNameMapper"))
+                .findAny()
+                .orElseThrow();
+        setter.invoke(
+                config.useSingleServer(),
+                Proxy.newProxyInstance(
+                        getClass().getClassLoader(),
+                        setter.getParameterTypes(),
+                        (mapper, method, args) -> method.getName().equals("map")
+                                ? "mine:" + args[0]
+                                : args[0].toString().substring("mine:".length())));
         try (RedissonTransport transport = connect()) {
             Queue<String> received = new ConcurrentLinkedQueue<>();
             transport.subscribe("näws", received::add, () -> {});
@@ -113,6 +125,7 @@ class RedissonTransportTest {
             Awaitility.await().until(() -> received.contains("grüße"));
             count(transport, "zähler");
             assertThat(server.command("KEYS", "*")).isEqualTo("zähler");
+            assertThat(Primary.of(client).mapsNames()).isTrue();
         }
     }
 

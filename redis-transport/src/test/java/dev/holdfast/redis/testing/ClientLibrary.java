@@ -143,6 +143,7 @@ public enum ClientLibrary {
      * A Redisson client with few threads and one connection, and defaults otherwise: for example, it repeats
      * commands.
      */
+    @SuppressWarnings("deprecation") // Redisson 3 has these settings only for each kind of server
     public static Config config(String uri) {
         URI place = URI.create(uri);
         Config config = new Config().setThreads(4).setNettyThreads(4);
@@ -152,8 +153,8 @@ public enum ClientLibrary {
                 .setSubscriptionConnectionMinimumIdleSize(0);
         String user = place.getUserInfo();
         if (user != null) {
-            config.setUsername(user.substring(0, user.indexOf(':')));
-            config.setPassword(user.substring(user.indexOf(':') + 1));
+            config.useSingleServer().setUsername(user.substring(0, user.indexOf(':')));
+            config.useSingleServer().setPassword(user.substring(user.indexOf(':') + 1));
         }
         return config;
     }
