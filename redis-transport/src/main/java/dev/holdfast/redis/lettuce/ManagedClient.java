@@ -60,13 +60,13 @@ final class ManagedClient {
 
     /** The resources of a managed client. */
     static ClientResources.Builder resources() {
+        // Each delay is random within a growing range, so that the clients of a server do not all reconnect at once.
+        Delay delay = Delay.fullJitter(SHORTEST_RECONNECT, LONGEST_RECONNECT, 20, TimeUnit.MILLISECONDS);
         return ClientResources.builder()
                 .commandLatencyRecorder(CommandLatencyRecorder.disabled())
                 .eventBus(NO_EVENTS)
-                .nettyCustomizer(new HelloFallback())
-                // Each delay is random within a growing range, so that the clients of a server do not all reconnect
-                // at once.
-                .reconnectDelay(Delay.fullJitter(SHORTEST_RECONNECT, LONGEST_RECONNECT, 20, TimeUnit.MILLISECONDS));
+                .nettyCustomizer(Reconnector.installing(delay, new HelloFallback()))
+                .reconnectDelay(delay);
     }
 
     RedisClient client() {

@@ -1,0 +1,164 @@
+package dev.holdfast.redis.lettuce;
+
+import dev.holdfast.lock.internal.AsyncLog;
+import dev.holdfast.lock.internal.Futures;
+import io.lettuce.core.protocol.CommandHandler;
+import io.lettuce.core.protocol.ConnectionWatchdog;
+import io.lettuce.core.protocol.RedisHandshakeHandler;
+import io.lettuce.core.resource.Delay;
+import io.lettuce.core.resource.NettyCustomizer;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.channels.ClosedChannelException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reopens one connection of a {@link ManagedClient} whenever it breaks. It replaces Lettuce's {@link ConnectionWatchdog},
+ * which logs on the event loop: a blocked appender would prevent the reconnect, and with it all renewals.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // Each outcome is handled by the listener that is attached.
+final class Reconnector extends ChannelInitializer<Channel> {
+
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.redis");
+
+    private final Bootstrap bootstrap;
+    private final ChannelHandler lettuceInitializer;
+    private final Delay delay;
+
+    /** Set after the first handshake. It is in no pipeline, but Lettuce still tells it when the connection is closed. */
+    private volatile @Nullable ConnectionWatchdog watchdog;
+
+    /** Unresolved, so that each attempt looks the host name up again. */
+    private volatile @Nullable SocketAddress server;
+
+    private Reconnector(Bootstrap bootstrap, Delay delay) {
+        this.bootstrap = bootstrap;
+        this.lettuceInitializer = bootstrap.config().handler();
+        this.delay = delay;
+    }
+
+    /** Returns a customizer that gives each connection a reconnector, and does what {@code next} does. */
+    static NettyCustomizer installing(Delay delay, NettyCustomizer next) {
+        return new NettyCustomizer() {
+            @Override
+            public void afterBootstrapInitialized(Bootstrap bootstrap) {
+                bootstrap.handler(new Reconnector(bootstrap, delay));
+                next.afterBootstrapInitialized(bootstrap);
+            }
+
+            @Override
+            public void afterChannelInitialized(Channel channel) {
+                next.afterChannelInitialized(channel);
+            }
+        };
+    }
+
+    @Override
+    protected void initChannel(Channel channel) {
+        channel.pipeline().addLast(lettuceInitializer);
+        ConnectionWatchdog replaced = channel.pipeline().get(ConnectionWatchdog.class);
+        RedisHandshakeHandler handshake = channel.pipeline().get(RedisHandshakeHandler.class);
+        if (replaced == null || handshake == null) return;
+        channel.pipeline().remove(replaced);
+        if (watchdog != null) return;
+        channel.pipeline().addLast(new RecordServer());
+        handshake.channelInitialized().thenRun(() -> {
+            watchdog = replaced;
+            watch(channel);
+        });
+    }
+
+    /** Reconnects when this channel, whose handshake is complete, closes. */
+    private void watch(Channel channel) {
+        channel.closeFuture().addListener(closed -> schedule(1));
+        ChannelHandlerContext commands = channel.pipeline().context(CommandHandler.class);
+        if (commands != null) channel.pipeline().addBefore(commands.name(), null, new CloseOnIoError());
+    }
+
+    private boolean isWanted() {
+        ConnectionWatchdog known = watchdog;
+        return known != null && known.isListenOnChannelInactive();
+    }
+
+    private void schedule(int attempt) {
+        if (!isWanted()) return;
+        try {
+            long nanos = delay.createDelay(attempt).toNanos();
+            bootstrap.config().group().schedule(() -> reconnect(attempt), nanos, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            LOG.log(Level.DEBUG, "not reconnecting to {0}: the client is shutting down", server);
+        }
+    }
+
+    private void reconnect(int attempt) {
+        if (!isWanted()) return;
+        ChannelFuture opening = bootstrap.connect(server);
+        opening.addListener(opened -> {
+            if (opening.isSuccess()) awaitHandshake(opening.channel(), attempt);
+            else failed(attempt, opening.cause());
+        });
+    }
+
+    private void awaitHandshake(Channel channel, int attempt) {
+        // A closed channel has no handlers any more.
+        RedisHandshakeHandler handshake = channel.pipeline().get(RedisHandshakeHandler.class);
+        if (handshake == null) {
+            failed(attempt, new ClosedChannelException());
+            return;
+        }
+        handshake.channelInitialized().whenComplete((done, failure) -> {
+            if (failure == null) {
+                LOG.log(Level.INFO, "reconnected to {0}", server);
+                watch(channel);
+            } else {
+                channel.close().addListener(closed -> failed(attempt, Futures.cause(failure)));
+            }
+        });
+    }
+
+    /** Logs the 1st, 2nd, 4th, 8th... failure in a row. */
+    private void failed(int attempt, Throwable failure) {
+        if (Integer.bitCount(attempt) == 1 && isWanted())
+            LOG.log(Level.WARNING, "cannot reconnect to {0} (attempt {1}): {2}", server, attempt, failure);
+        schedule(attempt + 1);
+    }
+
+    private final class RecordServer extends ChannelOutboundHandlerAdapter {
+
+        @Override
+        public void connect(
+                ChannelHandlerContext context, SocketAddress remote, SocketAddress local, ChannelPromise promise) {
+            server = remote instanceof InetSocketAddress host
+                    ? InetSocketAddress.createUnresolved(host.getHostString(), host.getPort())
+                    : remote;
+            context.connect(remote, local, promise);
+        }
+    }
+
+    /** Keeps a connection reset from Lettuce's handler, which would log it on the event loop. */
+    private final class CloseOnIoError extends ChannelInboundHandlerAdapter {
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            if (cause instanceof IOException) {
+                LOG.log(Level.INFO, "the connection to {0} broke: {1}", server, cause);
+                context.close();
+            } else {
+                context.fireExceptionCaught(cause);
+            }
+        }
+    }
+}
