@@ -62,6 +62,7 @@ public final class RedisLeaseStore implements LeaseStore {
                     + " It may stay for 48 h, whatever the tokenMemory or a clock that was ahead needs. Failures so far: {2}.";
 
     private final RedisTransport transport;
+    private final SeenSizes seenSizes = new SeenSizes();
     private final AtomicLong numbersNotKept = new AtomicLong();
     private final Outbox outbox;
     private final boolean owning;
@@ -105,9 +106,21 @@ public final class RedisLeaseStore implements LeaseStore {
 
     private CompletionStage<Reply> acquire(String name, OwnerId owner, Duration lease, String queue) {
         KeyLayout layout = KeyLayout.of(owner.mode().kind());
-        List<String> args = granting(layout, owner.text(), millis(lease), queue);
-        List<String> keys = layout == KeyLayout.SEMAPHORE ? sizedKeys(name) : keys(layout, name);
-        return run(layout.acquire, keys, args).thenApply(reply -> toReply(name, owner, reply));
+        if (layout == KeyLayout.SEMAPHORE) return acquirePermits(name, owner, lease, queue);
+        List<String> args = layout == KeyLayout.LOCK
+                ? List.of(owner.text(), millis(lease), queue)
+                : granting(layout, owner.text(), millis(lease), queue, "");
+        return run(layout.acquire, keys(layout, name), args).thenApply(reply -> toReply(name, owner, reply));
+    }
+
+    private CompletionStage<Reply> acquirePermits(String name, OwnerId owner, Duration lease, String queue) {
+        int size = owner.mode().size();
+        List<String> args = granting(KeyLayout.SEMAPHORE, owner.text(), millis(lease), queue, seenSizes.of(name, size));
+        return run(LockScripts.ACQUIRE_SHARE, sizedKeys(name), args).thenApply(reply -> {
+            Reply accepted = toReply(name, owner, reply);
+            seenSizes.accepted(name, size, reply.get(reply.size() - 1));
+            return accepted;
+        });
     }
 
     @Override
@@ -249,13 +262,17 @@ public final class RedisLeaseStore implements LeaseStore {
     @Override
     public CompletionStage<Void> resize(String name, int size) {
         return run(LockScripts.RESIZE, sizedKeys(name), granting(KeyLayout.SEMAPHORE, Integer.toString(size)))
-                .thenApply(reply -> null);
+                .thenAccept(reply -> seenSizes.resized(name, size, reply.get(1)));
     }
 
     @Override
     public CompletionStage<Permits> permits(String name, int size) {
-        return run(LockScripts.PERMITS, sizedKeys(name), List.of(Integer.toString(size)))
-                .thenApply(reply -> permits(name, size, reply));
+        return run(LockScripts.PERMITS, sizedKeys(name), List.of(Integer.toString(size), seenSizes.of(name, size)))
+                .thenApply(reply -> {
+                    Permits permits = permits(name, size, reply);
+                    seenSizes.accepted(name, size, reply.get(4));
+                    return permits;
+                });
     }
 
     /**

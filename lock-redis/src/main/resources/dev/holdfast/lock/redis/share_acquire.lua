@@ -8,11 +8,12 @@
 -- ARGV[1]  owner    the id that asks
 -- ARGV[2]  lease    in ms
 -- ARGV[3]  queue    '0' not to queue when busy, else for how many microseconds the owner's callers have waited already, and 1
--- ARGV[4]  counts   1 if PUBSUB counts every subscriber there is, see share_grant.lua
--- ARGV[5]  request  number to give back
+-- ARGV[4]  seen     see share_size.lua; empty for a read/write lock
+-- ARGV[5]  counts   1 if PUBSUB counts every subscriber there is, see share_grant.lua
+-- ARGV[6]  request  number to give back
 --
--- returns  {1, grant, request}          owner holds its place for the full lease
---          {0, last grant, ms, time, request} busy; last grant '0' if none is known, ms until the first lease ends, 0 if unknown
+-- returns  {1, grant, sizes, request}   owner holds its place for the full lease; sizes is what to send as seen next time
+--          {0, last grant, ms, time, sizes, request} busy; last grant '0' if none is known, ms until the first lease ends, 0 if unknown
 --          {3, size, request}           the semaphore never had the size that the owner's mode says, or has become smaller
 --                                       than what it wants; owner is not in the queue
 --
@@ -22,22 +23,22 @@
 
 local owner, lease = ARGV[1], ARGV[2]
 
+local function sizes()
+  return semaphore and sizes_now() or ''
+end
+
 if holds(owner) then
   hold(owner, lease)
-  return {1, mint(), ARGV[5]}
+  return {1, mint(), sizes(), ARGV[6]}
 end
 if semaphore then
-  local asked = tonumber(string.match(owner, '/(%d+)$'))
-  if first == 0 then
-    size, first = size == 0 and asked or size, asked
-    save()
-  elseif not knows_size(asked) then
-    return {3, size, ARGV[5]}
+  if not accepts_size(tonumber(string.match(owner, '/(%d+)$')), ARGV[4]) then
+    return {3, size, ARGV[6]}
   end
   if is_too_much(owner) then
     quit(owner)
     grant_queue()
-    return {3, size, ARGV[5]}
+    return {3, size, ARGV[6]}
   end
 end
 if ARGV[3] ~= '0' then
@@ -48,6 +49,6 @@ if not grant and redis.call('EXISTS', queue) == 0 and admits(owner) then
   grant = grant_to(owner, lease)
 end
 if grant then
-  return {1, grant, ARGV[5]}
+  return {1, grant, sizes(), ARGV[6]}
 end
-return {0, redis.call('GET', KEYS[2]) or '0', remaining(), string.format('%.0f', now), ARGV[5]}
+return {0, redis.call('GET', KEYS[2]) or '0', remaining(), string.format('%.0f', now), sizes(), ARGV[6]}

@@ -7,7 +7,7 @@
 --          behind each, the oldest first, 100 at most; expires 30 days after the last change or use
 -- ARGV     none of its own
 --
--- returns  nothing; defines knows_size, resize
+-- returns  nothing; defines accepts_size, resize, sizes_now
 --
 -- A key of its own, because what is in the key size is read by older releases, which know the first and the present one only.
 
@@ -23,18 +23,48 @@ local function knows_size(asked)
   return known ~= nil
 end
 
+local function remember(earlier)
+  local sizes = redis.call('GET', KEYS[#KEYS]) or ''
+  if not string.find(sizes, ' ' .. earlier .. ' ', 1, true) then
+    sizes = sizes .. ' ' .. earlier .. ' '
+    local _, count = string.gsub(sizes, '%d+', '')
+    if count > 100 then
+      sizes = string.gsub(sizes, '^ %d+ ', '')
+    end
+    redis.call('SET', KEYS[#KEYS], sizes, 'PX', '2592000000')
+  end
+end
+
 local function resize(wanted)
   if wanted ~= size and size ~= first then
-    local sizes = redis.call('GET', KEYS[#KEYS]) or ''
-    if not string.find(sizes, ' ' .. size .. ' ', 1, true) then
-      sizes = sizes .. ' ' .. size .. ' '
-      local _, count = string.gsub(sizes, '%d+', '')
-      if count > 100 then
-        sizes = string.gsub(sizes, '^ %d+ ', '')
-      end
-      redis.call('SET', KEYS[#KEYS], sizes, 'PX', '2592000000')
-    end
+    remember(size)
   end
   size = wanted
   save()
+end
+
+-- 'SIZE FIRST', or empty if there is no size. A client sends it back with its next request, as seen.
+local function sizes_now()
+  return size == 0 and '' or size .. ' ' .. first
+end
+
+-- Whether a client may use the semaphore with the size asked. Seen is empty unless this size was accepted from this client
+-- before. Then it is accepted again, and a resize that the server has lost is restored.
+local function accepts_size(asked, seen)
+  local seen_size, seen_first = string.match(seen, '^(%d+) (%d+)$')
+  seen_size, seen_first = tonumber(seen_size), tonumber(seen_first)
+  if first == 0 then
+    size = size ~= 0 and size or seen_size or asked
+    first = seen_first ~= 0 and seen_first or asked
+    save()
+  elseif seen_first == first and size == first and seen_size ~= size and redis.call('EXISTS', KEYS[#KEYS]) == 0 then
+    -- A client that missed the resize has come first. A resize back to the first size would have left the key sizes.
+    resize(seen_size)
+  end
+  if knows_size(asked) then
+    return true
+  elseif seen_size then
+    remember(asked)
+  end
+  return seen_size ~= nil
 end

@@ -35,7 +35,7 @@ abstract class ScriptsOnServer {
     static final String FENCE = "holdfast:{the %7B%25%7D lock}:fence";
     static final String QUEUE = "holdfast:{the %7B%25%7D lock}:queue";
 
-    private static RedisTransport transport;
+    static RedisTransport transport;
 
     final RedisServer server = RedisServer.shared();
     final RedisLeaseStore store;

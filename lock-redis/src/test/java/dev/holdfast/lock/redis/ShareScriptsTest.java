@@ -1,10 +1,13 @@
 package dev.holdfast.lock.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.holdfast.lock.SemaphoreSizeException;
 import dev.holdfast.lock.spi.Mode;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.spi.Permits;
+import dev.holdfast.lock.spi.Reply;
 import dev.holdfast.lock.spi.Reply.Busy;
 import dev.holdfast.lock.spi.Subscription;
 import java.time.Duration;
@@ -13,6 +16,8 @@ import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The scripts of semaphores and read/write locks, which can have several holders. */
 @SuppressWarnings("try") // subscriptions that only have to be there
@@ -169,5 +174,55 @@ class ShareScriptsTest extends ScriptsOnServer {
         assertThat(leave(permits("a", 1, 2))).isTrue();
         assertThat(leave(permits("b", 2, 2))).isTrue();
         assertEverythingExpires(Set.of(SIZE, BASE + "permits-fence"));
+    }
+
+    /** Another client, with its own memory of sizes. */
+    private RedisLeaseStore otherClient() {
+        return RedisLeaseStore.over(transport);
+    }
+
+    private static void use(RedisLeaseStore client, int size) {
+        OwnerId owner = permits("user", 1, size);
+        assertThat(join(client.acquire(NAME, owner, LEASE, false))).isInstanceOf(Reply.Granted.class);
+        join(client.leave(NAME, owner));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 2, old", "8, 2, new", "8, 2, restarted", "2, 8, old", "2, 8, new", "2, 8, restarted"})
+    void clientsRestoreAResizeThatTheServerHasLost(int before, int after, String firstToAsk) {
+        RedisLeaseStore other = otherClient();
+        use(store, before);
+        join(other.resize(NAME, after));
+        use(store, before);
+        server.command("FLUSHALL");
+        assertThat(permits(before).size()).isEqualTo(after);
+        if (firstToAsk.equals("restarted")) use(otherClient(), before);
+        if (firstToAsk.equals("old")) use(store, before);
+        else use(other, after);
+        assertThat(server.command("GET", SIZE)).isEqualTo(after + " " + before + " 0");
+        use(store, before);
+        use(other, after);
+        assertThatThrownBy(() -> use(store, 5)).hasRootCauseInstanceOf(SemaphoreSizeException.class);
+    }
+
+    @Test
+    void aSizeThatAClientHasWorkedWithIsAcceptedWhateverTheServerHasNow() {
+        use(store, 2);
+        server.command("FLUSHALL");
+        use(otherClient(), 5);
+        assertThat(permits(2).size()).isEqualTo(5);
+        use(store, 2);
+    }
+
+    @Test
+    void aClientDoesNotUndoAResizeBackToTheFirstSize() {
+        use(store, 8);
+        join(store.resize(NAME, 2));
+        join(otherClient().resize(NAME, 8));
+        assertThat(permits(8).size()).isEqualTo(8);
+        join(store.resize(NAME, 2));
+        join(otherClient().resize(NAME, 8));
+        use(store, 8);
+        assertThat(server.command("GET", SIZE)).isEqualTo("8 8 0");
     }
 }
