@@ -29,7 +29,7 @@ final class CounterEngine {
     final CounterStore store;
     final TimeSource time;
     final Executor callbacks;
-    final CounterListener listener;
+    final CounterListeners listener;
     final long patience;
 
     /** Runs the requests that need no pipeline, such as those for reservations. */
@@ -58,7 +58,7 @@ final class CounterEngine {
         this.store = settings.store;
         this.time = settings.time;
         this.callbacks = callbacks;
-        this.listener = settings.listener;
+        this.listener = new CounterListeners(callbacks, settings.listener);
         this.patience = settings.patience.toNanos();
         this.steps = new Steps(settings.time, settings.patience, callbacks, settings.backlog);
         this.idleSessions = new IdleSessions(settings.time);

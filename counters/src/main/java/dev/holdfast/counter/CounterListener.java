@@ -6,8 +6,9 @@ import java.time.Duration;
 /**
  * Listener for events of this client's counters, for metrics and logs. Every method does nothing by default.
  *
- * <p>Called on the thread that sends or receives a command, once for each command and not for each call:
- * implementations must be quick. Their exceptions are logged and dropped.
+ * <p>Called on the callback executor, in order, once for each command and not for each call. Exceptions are logged and
+ * dropped. While 65 536 events wait for a slow listener, further ones are dropped, and their number is logged; {@link
+ * #unaccounted} is never dropped.
  */
 public interface CounterListener {
 

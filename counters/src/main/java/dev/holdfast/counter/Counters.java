@@ -3,7 +3,6 @@ package dev.holdfast.counter;
 import dev.holdfast.counter.spi.Bounds;
 import dev.holdfast.counter.spi.CounterStore;
 import dev.holdfast.counter.spi.Steps;
-import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.DaemonThreads;
 import dev.holdfast.lock.spi.Check;
@@ -191,9 +190,9 @@ public final class Counters implements AutoCloseable {
                 buffers.stream().map(WriteBehind::closeAsync).toArray(CompletableFuture[]::new)));
         engine.steps.awaitAtMostPatience(engine.close());
         engine.steps.close();
+        engine.listener.flush();
         if (ownThreads != null) ownThreads.shutdown();
         timer.close();
-        AsyncLog.flush();
     }
 
     /** The number of counters in use at the moment. */
@@ -205,7 +204,7 @@ public final class Counters implements AutoCloseable {
     public static final class Builder {
 
         final CounterStore store;
-        CounterListener listener = new CounterListener() {};
+        CounterListener listener = new CounterListeners();
         Duration patience = Duration.ofSeconds(2);
         TimeSource time = TimeSource.system();
         int backlog = 1 << 18;
@@ -220,11 +219,11 @@ public final class Counters implements AutoCloseable {
         /**
          * Listens to events of this client. Default: none.
          *
-         * @param listener is called on the client's threads; an exception that it throws is logged
+         * @param listener is called on the callback executor; an exception that it throws is logged
          * @return this builder
          */
         public Builder listener(CounterListener listener) {
-            this.listener = new CounterListeners(Check.notNull("listener", listener));
+            this.listener = Check.notNull("listener", listener);
             return this;
         }
 

@@ -21,7 +21,9 @@ class CombiningTest extends HeldCounter {
         store.answer();
         assertThat(outcomes(stages)).containsExactly("1", "3", "6", "2", "12");
         assertThat(heard).containsExactly("answered 1", "answered 4");
-        assertThat(callbacks).as("one task for each answer").hasSize(2);
+        assertThat(callbacks)
+                .as("for each answer, one task and one event for the listener")
+                .hasSize(4);
     }
 
     @Test

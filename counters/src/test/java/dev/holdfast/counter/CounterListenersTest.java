@@ -2,6 +2,7 @@ package dev.holdfast.counter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.holdfast.counter.memory.InMemoryCounterStore;
 import dev.holdfast.counter.micrometer.CounterMeters;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.lang.reflect.Method;
@@ -59,6 +60,27 @@ class CounterListenersTest {
             SimpleMeterRegistry registry = new SimpleMeterRegistry();
             event.invoke(CounterMeters.on(registry), arguments(event));
             assertThat(registry.getMeters()).as(event.getName()).isNotEmpty();
+        }
+    }
+
+    @Test
+    void aClientCallsTheApplicationsListenerOnTheCallbackExecutorOnly() {
+        List<Runnable> executor = new ArrayList<>();
+        List<String> answered = new ArrayList<>();
+        CounterListener listener = new CounterListener() {
+            @Override
+            public void answered(String name, int calls, Duration took) {
+                answered.add(name);
+            }
+        };
+        try (Counters client = Counters.builder(new InMemoryCounterStore())
+                .callbacks(executor::add)
+                .listener(listener.andThen(listener))
+                .build()) {
+            client.counter("c").increment();
+            assertThat(answered).isEmpty();
+            executor.forEach(Runnable::run);
+            assertThat(answered).containsExactly("c", "c");
         }
     }
 }

@@ -43,7 +43,10 @@ public abstract class RateLimiterContract extends NounContract {
     }
 
     private Counters client(CounterListener listener) {
-        return closing(fixture.client(store()).listener(listener).build());
+        return closing(fixture.client(store())
+                .callbacks(Runnable::run)
+                .listener(listener)
+                .build());
     }
 
     private RateLimiter limiter(long permits, Duration period, long burst) {

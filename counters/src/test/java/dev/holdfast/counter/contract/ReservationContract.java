@@ -54,6 +54,7 @@ public abstract class ReservationContract extends NounContract {
     /** A client that reports lapsed units, as of another process. */
     private Counters reporting() {
         return closing(fixture.client(store())
+                .callbacks(Runnable::run)
                 .listener(new CounterListener() {
                     @Override
                     public void reservationLapsed(String counter, long units) {

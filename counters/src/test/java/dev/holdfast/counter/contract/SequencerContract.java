@@ -543,7 +543,10 @@ public abstract class SequencerContract extends NounContract {
                 if (stream.equals(name) && expected == 1 && waiting == 2) ages.add(age);
             }
         };
-        Counters client = closing(fixture.client(store()).listener(listener).build());
+        Counters client = closing(fixture.client(store())
+                .callbacks(Runnable::run)
+                .listener(listener)
+                .build());
         Sequencer<String> sequencer =
                 closing(Sequencer.on(client, name, Codec.text(), OPTIONS, event -> handed.add(event)));
         offer(sequencer, 2);

@@ -44,6 +44,7 @@ class RedisCounterFaultTest extends ThroughAProxy {
     private Counters client(CounterListener listener) {
         return closing(Counters.builder(store(proxy.uri()))
                 .patience(Duration.ofSeconds(20))
+                .callbacks(Runnable::run)
                 .listener(listener)
                 .build());
     }
