@@ -28,6 +28,7 @@ module dev.holdfast.lock {
 
     // How threads wait and where callbacks run is the same for all of the library.
     exports dev.holdfast.lock.internal to
+            dev.holdfast,
             dev.holdfast.counter,
             dev.holdfast.lock.redis,
             dev.holdfast.redis,

@@ -25,6 +25,7 @@ import dev.holdfast.lock.LockTracer;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.MultiLock;
 import dev.holdfast.lock.inspect.Inspector;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.meeting.DistributedBarrier;
 import dev.holdfast.lock.meeting.DistributedLatch;
 import dev.holdfast.lock.meeting.Meetings;
@@ -198,7 +199,7 @@ public class Holdfast implements AutoCloseable {
     /**
      * {@return the locks with these names, to be acquired together: all or none} No I/O.
      *
-     * @param names from 1 to 10 000, in any order; duplicates count once
+     * @param names from 1 to 100 000, in any order; duplicates count once
      */
     public MultiLock all(String... names) {
         return locks.all(names);
@@ -371,8 +372,8 @@ public class Holdfast implements AutoCloseable {
     }
 
     /**
-     * Closes everything: completes the counters' calls, releases all leases, fails all waiting callers, and
-     * disconnects. Blocks for the server's answers, but for three times the patience at most. May be repeated.
+     * Closes everything: completes the counters' calls, fails all waiting callers, and disconnects. Leases that are
+     * still held are lost, and released after their holders were notified; see {@link Locks#close()}. Blocks for the server's answers, but for three times the patience at most. May be repeated.
      */
     @Override
     public void close() {
@@ -383,6 +384,7 @@ public class Holdfast implements AutoCloseable {
         stores.leases().close();
         stores.transport().ifPresent(RedisTransport::close);
         RecordMethods.forget();
+        AsyncLog.flush();
     }
 
     /** The settings of a connection. Not safe for use by many threads. */

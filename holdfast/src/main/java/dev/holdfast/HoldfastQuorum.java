@@ -8,6 +8,7 @@ import dev.holdfast.lock.LockTracer;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.MultiLock;
 import dev.holdfast.lock.inspect.Inspector;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.quorum.QuorumLeaseStore;
 import dev.holdfast.lock.redis.RedisLeaseStore;
 import dev.holdfast.lock.spi.Check;
@@ -82,7 +83,7 @@ public final class HoldfastQuorum implements AutoCloseable {
     /**
      * {@return the locks with these names, to be acquired together: all or none, one after the other} No I/O.
      *
-     * @param names from 1 to 10 000, in any order; duplicates count once
+     * @param names from 1 to 100 000, in any order; duplicates count once
      */
     public MultiLock all(String... names) {
         return locks.all(names);
@@ -113,13 +114,15 @@ public final class HoldfastQuorum implements AutoCloseable {
     }
 
     /**
-     * Closes everything: releases all leases, fails all waiting callers, and disconnects. Blocks for the servers'
+     * Closes everything: fails all waiting callers, and disconnects. Leases that are still held are lost, and
+     * released after their holders were notified; see {@link Locks#close()}. Blocks for the servers'
      * answers, but no longer than the patience. May be repeated.
      */
     @Override
     public void close() {
         locks.close();
         store.close();
+        AsyncLog.flush();
     }
 
     /** The settings of a quorum. Not safe for use by many threads. */

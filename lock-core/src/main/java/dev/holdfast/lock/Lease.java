@@ -101,7 +101,7 @@ public interface Lease extends AutoCloseable {
      * lease's deadline at the latest, which is before anybody else can hold the name. Only after a forced release, a
      * loss of the server's data or a jump of its clock may somebody else hold the name earlier.
      *
-     * <p>Dependent stages run on the client's callback executor. While a dependent stage refers to this lease, the
+     * <p>Dependent stages run on the client's callback executor, for up to 128 leases at a time. While a dependent stage refers to this lease, the
      * lease cannot be recognised as abandoned.
      */
     CompletionStage<LossCause> whenLost();

@@ -13,9 +13,10 @@ import java.time.Duration;
  * runs, and exceptions that it throws are logged and dropped.
  *
  * <p><b>Slow listeners.</b> A slow listener delays the caller of the blocking method whose outcome it receives; the
- * caller already holds the lease meanwhile. It also keeps threads of the callback executor busy. It delays no other
- * caller, no renewal, no message and no release: events are reported on the caller's thread after the work has been
- * done.
+ * caller already holds the lease meanwhile. It delays no other caller, no renewal, no message and no release: events
+ * are reported on the caller's thread after the work has been done. Other events take up to 16 threads of the callback
+ * executor. While 65 536 of them are queued, further ones are dropped, and their number is logged. {@link #lost} has
+ * its own threads and queue, and is never dropped.
  */
 public interface LockListener {
 

@@ -42,8 +42,8 @@ public final class Locks implements AutoCloseable {
     /** The longest {@linkplain Builder#tokenMemory token memory}, and the default: 48 h. */
     public static final Duration MAX_TOKEN_MEMORY = Duration.ofHours(48);
 
-    /** With more, their releases would keep the renewals of others waiting. */
-    private static final int MOST_TOGETHER = 10_000;
+    /** Each name is a lease of its own, with its memory and its renewals. */
+    private static final int MOST_TOGETHER = 100_000;
 
     final LockClient client;
     private final ReentrantHolds holds = new ReentrantHolds();
@@ -117,7 +117,7 @@ public final class Locks implements AutoCloseable {
      * {@return the locks with these names, to be acquired together: all or none} With {@link LeaseOptions#defaults()}.
      * No I/O.
      *
-     * @param names from 1 to 10 000, in any order; duplicates count once
+     * @param names from 1 to 100 000, in any order; duplicates count once
      */
     public MultiLock all(String... names) {
         return all(List.of(Check.notNull("names", names)));
@@ -127,7 +127,7 @@ public final class Locks implements AutoCloseable {
      * {@return the locks with these names, to be acquired together: all or none} With {@link LeaseOptions#defaults()}.
      * No I/O.
      *
-     * @param names from 1 to 10 000, in any order; duplicates count once
+     * @param names from 1 to 100 000, in any order; duplicates count once
      */
     public MultiLock all(Collection<String> names) {
         if (Check.notNull("names", names).isEmpty())
@@ -151,9 +151,10 @@ public final class Locks implements AutoCloseable {
     }
 
     /**
-     * Closes the client: releases all leases, and fails all waiting callers with {@link IllegalStateException}. Blocks
-     * until the store has answered, but no longer than the patience. The store stays open, as it belongs to whoever
-     * opened it. May be repeated.
+     * Closes the client. Waiting callers fail with {@link IllegalStateException}. Leases that are still held are lost
+     * with {@link LossCause#REVOKED}; each is released after the dependents of its {@link Lease#whenLost()} have run.
+     * Blocks until the store has answered, but no longer than the patience: a lease that is not released by then
+     * expires. The store stays open, as it belongs to whoever opened it. May be repeated.
      */
     @Override
     public void close() {
@@ -236,7 +237,7 @@ public final class Locks implements AutoCloseable {
 
         /**
          * Sets the executor for callbacks: dependent stages, reports of lost leases, and some calls of the listener.
-         * Default: daemon threads of the library, as many as there are callbacks at a time.
+         * Default: daemon threads of the library, created on demand.
          *
          * <p>Do not use an executor that may run a task on the submitting thread, such as a direct one or one with a
          * caller-runs policy: application code would then run on the client's timer thread and delay renewals.

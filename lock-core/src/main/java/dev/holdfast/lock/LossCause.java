@@ -8,7 +8,8 @@ public enum LossCause {
     REFUSED,
     /**
      * Somebody took the lease away with {@link dev.holdfast.lock.inspect.Inspector#forceRelease}. If the message about
-     * that is lost, the cause is {@link #REFUSED} at the next renewal, or {@link #EXPIRED}.
+     * that is lost, the cause is {@link #REFUSED} at the next renewal, or {@link #EXPIRED}. Also the cause for a lease
+     * that was held when its client was {@linkplain Locks#close() closed}.
      */
     REVOKED
 }

@@ -3,11 +3,11 @@ package dev.holdfast.lock;
 import dev.holdfast.lock.engine.LeaseHandle;
 import dev.holdfast.lock.spi.Check;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * A lease on all names of a {@link MultiLock}. It counts as held while every single lease is held. When one is lost,
@@ -17,8 +17,12 @@ public final class MultiLease implements Lease {
 
     private final List<LeaseHandle.OfLock> leases;
 
+    /** Sorted, like the leases. */
+    private final List<String> names;
+
     MultiLease(List<LeaseHandle.OfLock> leases) {
         this.leases = List.copyOf(leases);
+        this.names = leases.stream().map(Lease::name).toList();
     }
 
     /** {@return the single leases, in the order of the names} Each has its own fencing token. */
@@ -34,16 +38,15 @@ public final class MultiLease implements Lease {
      */
     public LockLease lease(String name) {
         Check.notNull("name", name);
-        return leases().stream()
-                .filter(lease -> lease.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("name is none of " + name() + ": " + name));
+        int index = Collections.binarySearch(names, name);
+        if (index < 0) throw new IllegalArgumentException("name is none of " + name() + ": " + name);
+        return leases.get(index);
     }
 
     /** All names, separated by commas. */
     @Override
     public String name() {
-        return leases.stream().map(Lease::name).collect(Collectors.joining(", "));
+        return String.join(", ", names);
     }
 
     /** Whether all leases are certainly still held. Answered locally, without I/O and without blocking. */

@@ -7,8 +7,8 @@ public enum ReleaseOutcome {
     /** The lease had expired before the release. Somebody else may have held the name since. */
     EXPIRED,
     /**
-     * The store no longer knew the lease, although it had not expired: the store had lost its data, or the key was
-     * removed.
+     * The store no longer knew the lease, although it had not expired: the store had lost its data, the key was
+     * removed, or the client was closed.
      */
     LOST,
     /**

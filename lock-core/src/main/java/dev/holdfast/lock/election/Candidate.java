@@ -90,7 +90,7 @@ final class Candidate {
     }
 
     /**
-     * Stops campaigning. Returns the last term that was ended by a withdrawal: the caller may have to wait for its
+     * Stops campaigning. Returns the last term that this candidate ended itself: the caller may have to wait for its
      * release.
      */
     @Nullable
@@ -111,6 +111,12 @@ final class Candidate {
         if (withdrawn.term != null) withdrawn.term.release(time, grace);
         callbacks.deliver();
         return lastReleased;
+    }
+
+    /** As {@link #withdraw}, and waits for the release. */
+    void withdrawAndWait(boolean close) {
+        LeadershipTerm ending = withdraw(close);
+        if (ending != null) ending.awaitRelease(callbacks);
     }
 
     // ---- state transitions
@@ -152,6 +158,7 @@ final class Candidate {
             return;
         }
         lease.whenLost().thenAccept(cause -> timers.insistOn(() -> lost(begun, cause)));
+        lease.whenReleaseRequested().thenAccept(by -> timers.insistOn(() -> releaseRequested(begun, by)));
         begun.begin((finished, failure) -> timers.insistOn(() -> taskReturned(finished, failure)));
         // Only after the task has started: a listener may resign, which waits for that task.
         callbacks.deliver();
@@ -177,17 +184,26 @@ final class Candidate {
         callbacks.deliver();
     }
 
+    private void releaseRequested(LeadershipTerm requested, String by) {
+        underMutex(() -> {
+            if (term == requested) callbacks.add(() -> listener.onReleaseRequested(requested.leadership.epoch(), by));
+            return null;
+        });
+        callbacks.deliver();
+    }
+
     /** Handles the end of the task, which returned by itself or because the leadership ended. */
     private void taskReturned(LeadershipTerm finished, @Nullable Throwable failure) {
         boolean wasLeading = underMutex(() -> {
             if (taskTerm == finished) taskTerm = null;
             boolean current = end(finished, Optional.empty());
+            if (current) lastReleased = finished;
             Duration next = pauseBeforeNextAttempt();
             if (failure != null && (current || !(failure instanceof InterruptedException)))
                 reportFailure(failure, next);
             return current;
         });
-        if (wasLeading) finished.lease.releaseAsync();
+        if (wasLeading) finished.release(time, grace);
         callbacks.deliver();
     }
 
@@ -197,6 +213,7 @@ final class Candidate {
         term = null;
         ended.leadership.end();
         callbacks.add(() -> listener.onLost(ended.leadership.epoch(), cause));
+        callbacks.add(ended::listenerReturned);
         return true;
     }
 

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The lock's {@linkplain DistributedLock#options() options} apply to the leadership: a crashed leader is replaced
  * when its lease ends, and a maximum hold ends every leadership. Use the lock's name for nothing but the election.
- * Close the election before the client that created the lock: after the client is closed the candidate leads no longer,
- * but is notified only when the election is closed too.
+ * Close the election before the client that created the lock: closing the client ends the leadership as a loss, and
+ * waits for the leader's work for the client's patience only.
  *
  * <p>Thread-safe; callbacks and the task may call it as well.
  */
@@ -76,7 +76,7 @@ public final class LeaderElection implements AutoCloseable {
      * Joins the election, returns at once, and runs the task on the executor whenever this candidate leads.
      *
      * <p>The task is interrupted when the leadership is lost. If the task returns or fails while the candidate leads,
-     * the leadership is released at once. In both cases the candidate campaigns again, after the task has returned and
+     * the leadership is released, after {@link LeaderListener#onLost}. In both cases the candidate campaigns again, after the task has returned and
      * after the pause described above. So a candidate never runs two tasks at a time. To stop for good, call {@link
      * #resign()}; the task may do so itself.
      *
@@ -112,15 +112,15 @@ public final class LeaderElection implements AutoCloseable {
     /**
      * Releases the leadership, or the place in the queue, and stops campaigning until {@link #campaign()} or {@link
      * #runWhileLeader} is called. {@link #isLeader()} returns false at once. The next candidate leads as soon as the
-     * lock is released. If a task runs here, it is interrupted first, and the lock is released when the task returns or
-     * the {@link Builder#grace(Duration) grace} is over.
+     * lock is released. That is when the task, which is interrupted, and {@link LeaderListener#onLost} have
+     * returned, or when the {@link Builder#grace(Duration) grace} is over.
      *
      * <p>Blocks until the leadership has been released, also if the thread is interrupted: at most the grace and the
-     * time of a release. Does not block if the task itself calls it: the leadership is then released when the task
-     * returns. Never throws.
+     * time of a release. Does not block if the task or the listener calls it: the leadership is then released when
+     * they have returned. Never throws.
      */
     public void resign() {
-        leave(false);
+        candidate.withdrawAndWait(false);
     }
 
     /**
@@ -136,12 +136,7 @@ public final class LeaderElection implements AutoCloseable {
     /** {@linkplain #resign() Resigns} for good. Idempotent, never throws. */
     @Override
     public void close() {
-        leave(true);
-    }
-
-    private void leave(boolean forGood) {
-        LeadershipTerm ending = candidate.withdraw(forGood);
-        if (ending != null) ending.awaitRelease();
+        candidate.withdrawAndWait(true);
     }
 
     @Override
@@ -190,8 +185,8 @@ public final class LeaderElection implements AutoCloseable {
         }
 
         /**
-         * How long a task that was interrupted by {@link #resign()} or {@link #close()} may continue before the
-         * leadership is released anyway; 10 s by default. A task that takes longer overlaps with the next leader's.
+         * How long the task and {@link LeaderListener#onLost} may take after {@link #resign()} or {@link #close()} before
+         * the leadership is released anyway; 10 s by default. Work that takes longer overlaps with the next leader's.
          *
          * @param grace longer than zero, at most 365 days
          * @return this builder

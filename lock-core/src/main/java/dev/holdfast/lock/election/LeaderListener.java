@@ -14,7 +14,7 @@ import java.util.Optional;
  * otherwise ignored.
  *
  * <p>An event describes the past; {@link LeaderElection#isLeader()} tells the present. A slow listener delays its own
- * next event and nothing else.
+ * next event, and the release of the leadership for the {@linkplain LeaderElection.Builder#grace grace} at most.
  */
 public interface LeaderListener {
 
@@ -26,13 +26,24 @@ public interface LeaderListener {
     default void onElected(long epoch) {}
 
     /**
-     * This candidate leads no longer.
+     * This candidate leads no longer. Stop the leader's work here: if the candidate releases the leadership itself, the
+     * next leader is elected after this method has returned, or after the grace.
      *
      * @param epoch the fencing token of the leadership that ended
      * @param cause why the leadership was lost; empty if this candidate released it: by {@link
      *     LeaderElection#resign()}, by closing, or because the task of {@link LeaderElection#runWhileLeader} ended
      */
     default void onLost(long epoch, Optional<LossCause> cause) {}
+
+    /**
+     * Somebody {@linkplain dev.holdfast.lock.inspect.Inspector#requestRelease asks} this leader to step down. The leader
+     * decides: to hand over, call {@link LeaderElection#resign()}, and campaign again if it should remain a candidate.
+     * Only the first request of a leadership is reported, and a request may be lost on its way.
+     *
+     * @param epoch the fencing token of the leadership
+     * @param by who asks, as given in the request
+     */
+    default void onReleaseRequested(long epoch, String by) {}
 
     /**
      * A failure that does not end the campaign: the store could not be reached, or the task of {@link

@@ -26,6 +26,11 @@ final class LeaderListeners implements LeaderListener {
     }
 
     @Override
+    public void onReleaseRequested(long epoch, String by) {
+        both.tell(each -> each.onReleaseRequested(epoch, by));
+    }
+
+    @Override
     public void onFailure(Throwable failure, Duration pause) {
         both.tell(each -> each.onFailure(failure, pause));
     }

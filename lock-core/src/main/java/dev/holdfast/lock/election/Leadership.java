@@ -3,6 +3,7 @@ package dev.holdfast.lock.election;
 import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LockLease;
 import java.time.Duration;
+import java.util.concurrent.CompletionStage;
 
 /** One leadership of one candidate, from its election to its end. Thread-safe. */
 public final class Leadership {
@@ -58,6 +59,14 @@ public final class Leadership {
     @Deprecated
     public void ensure(Duration atLeast) {
         ensureRemaining(atLeast);
+    }
+
+    /**
+     * {@return a stage that completes when somebody asks this leader to step down, with who asks} A task hands over by
+     * returning. See {@link LeaderListener#onReleaseRequested}.
+     */
+    public CompletionStage<String> whenReleaseRequested() {
+        return lease.whenReleaseRequested();
     }
 
     void end() {

@@ -2,6 +2,7 @@ package dev.holdfast.lock.election;
 
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.internal.Blocking;
+import dev.holdfast.lock.internal.EngineLease;
 import dev.holdfast.lock.internal.Interruptible;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
@@ -21,6 +22,12 @@ final class LeadershipTerm {
 
     private final Interruptible taskThread = new Interruptible();
     private final @Nullable Work work;
+    private final CompletableFuture<Void> taskReturned = new CompletableFuture<>();
+    private final CompletableFuture<Void> listenerReturned = new CompletableFuture<>();
+
+    /** The leader's work has stopped: both the task and {@link LeaderListener#onLost} have returned. */
+    private final CompletableFuture<Void> stopped = CompletableFuture.allOf(taskReturned, listenerReturned);
+
     private final CompletableFuture<Void> releasable = new CompletableFuture<>();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
 
@@ -33,9 +40,10 @@ final class LeadershipTerm {
 
     /** Starts the task, if there is one. {@code ended} is called when the task ends, with its exception or null. */
     void begin(BiConsumer<LeadershipTerm, @Nullable Throwable> ended) {
+        if (lease instanceof EngineLease own) own.delayReleaseOnClose(stopped);
         Work started = work;
         if (started == null) {
-            releasable.complete(null);
+            taskReturned.complete(null);
             return;
         }
         try {
@@ -60,8 +68,12 @@ final class LeadershipTerm {
     }
 
     private void end(BiConsumer<LeadershipTerm, @Nullable Throwable> ended, @Nullable Throwable failure) {
-        releasable.complete(null);
+        taskReturned.complete(null);
         ended.accept(this, failure);
+    }
+
+    void listenerReturned() {
+        listenerReturned.complete(null);
     }
 
     /** Interrupts the task, because the leadership is over. */
@@ -69,13 +81,12 @@ final class LeadershipTerm {
         taskThread.interrupt();
     }
 
-    /** Releases the lease when the task has returned, or when the grace is over. */
+    /** Releases the lease when the leader's work has stopped, or when the grace is over. */
     void release(TimeSource time, Duration grace) {
-        if (!releasable.isDone()) {
-            taskThread.interrupt();
-            Subscription graceTimer = time.schedule(grace.toNanos(), () -> releasable.complete(null));
-            releasable.thenRun(graceTimer::close);
-        }
+        taskThread.interrupt();
+        Subscription graceTimer = time.schedule(grace.toNanos(), () -> releasable.complete(null));
+        stopped.thenRun(() -> releasable.complete(null));
+        releasable.thenRun(graceTimer::close);
         releasable
                 .thenCompose(ended -> lease.releaseAsync())
                 .whenComplete((outcome, failure) -> released.complete(null));
@@ -87,11 +98,11 @@ final class LeadershipTerm {
     }
 
     /**
-     * Blocks until the lease is released. Returns at once on the thread that runs the task, which would wait for
-     * itself.
+     * Blocks until the lease is released. Returns at once in the task and in the listener, which would wait for
+     * themselves.
      */
-    void awaitRelease() {
-        if (taskThread.isWorker()) return;
+    void awaitRelease(OrderedCallbacks callbacks) {
+        if (taskThread.isWorker() || !callbacks.prepareToWait()) return;
         Blocking.join(releasable);
         // Not released: that stage may need a callback thread, and this may be the only one.
         lease.release();

@@ -7,6 +7,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs callbacks one at a time and in order on an executor. Callbacks are added under the mutex that decides their
@@ -20,6 +21,11 @@ final class OrderedCallbacks {
     private final Queue<Runnable> calls = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean delivering = new AtomicBoolean();
 
+    private volatile @Nullable Thread inCallback;
+
+    /** The thread of the executor that runs callbacks, or did so last. */
+    private volatile @Nullable Thread lastThread;
+
     OrderedCallbacks(Executor executor) {
         this.executor = executor;
     }
@@ -30,16 +36,28 @@ final class OrderedCallbacks {
 
     /** Runs the callbacks that were added, unless another thread does so already. */
     void deliver() {
-        if (calls.isEmpty() || !delivering.compareAndSet(false, true)) return;
-        CallbackExecutors.run(executor, this::run);
+        if (!calls.isEmpty() && !delivering.get()) CallbackExecutors.run(executor, this::run);
+    }
+
+    /**
+     * Returns whether the calling thread may wait for the callbacks; it must not while it is inside one. A thread of the
+     * executor runs them first, because it may be the only one.
+     */
+    boolean prepareToWait() {
+        if (inCallback == Thread.currentThread()) return false;
+        if (lastThread == Thread.currentThread()) run();
+        return true;
     }
 
     private void run() {
-        do {
+        // A callback may be added after the last poll, by a thread that still sees delivering set.
+        while (!calls.isEmpty() && delivering.compareAndSet(false, true)) {
+            lastThread = Thread.currentThread();
+            inCallback = lastThread;
             for (Runnable call = calls.poll(); call != null; call = calls.poll()) guarded(call);
+            inCallback = null;
             delivering.set(false);
-            // A callback may have been added after the last poll, by a thread that saw delivering still set.
-        } while (!calls.isEmpty() && delivering.compareAndSet(false, true));
+        }
     }
 
     private static void guarded(Runnable call) {

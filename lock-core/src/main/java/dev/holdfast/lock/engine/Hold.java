@@ -64,6 +64,13 @@ final class Hold {
     private volatile boolean held = true;
     private @Nullable LossCause cause;
     private @Nullable CompletableFuture<LossCause> lossFuture;
+
+    /** Set when the client is closed. Completes when the dependents of {@link #lossFuture} have run. */
+    private @Nullable CompletableFuture<Boolean> notified;
+
+    /** See {@link #delayReleaseOnClose}. */
+    private @Nullable CompletableFuture<?> stopped;
+
     private @Nullable CompletableFuture<String> releaseRequest;
     private boolean releaseRequested;
 
@@ -116,12 +123,12 @@ final class Hold {
         return new LeaseLostException("the lease of " + resource.subject() + " " + how(cause));
     }
 
-    private static String how(@Nullable LossCause cause) {
+    private String how(@Nullable LossCause cause) {
         if (cause == null) return "was released";
         return switch (cause) {
             case EXPIRED -> "has expired";
             case REFUSED -> "was refused by the store";
-            case REVOKED -> "was taken away";
+            case REVOKED -> notified == null ? "was taken away" : "ended when its client was closed";
         };
     }
 
@@ -138,8 +145,40 @@ final class Hold {
         cause = why;
         if (toInterrupt != null) toInterrupt.interrupt();
         CompletableFuture<LossCause> toTell = lossFuture;
-        if (toTell != null) actions.add(() -> client.callback(() -> toTell.complete(why)));
-        if (received) tellLoss(why, since(client.time.nanos()), actions);
+        CompletableFuture<Boolean> done = notified;
+        if (toTell != null)
+            actions.add(() -> client.lossNotifications.add(() -> {
+                toTell.complete(why);
+                if (done != null) done.complete(true);
+            }));
+        long now = client.time.nanos();
+        if (received) tellLoss(why, since(now), actions);
+        if (isWorthLogging(why, now))
+            actions.add(() -> client.lossLog.add(resource.subject(), why, storeLease.options.duration()));
+    }
+
+    /** A lease that nobody renews is meant to expire, and a forced release is logged with its author. */
+    private boolean isWorthLogging(LossCause why, long now) {
+        return switch (why) {
+            case EXPIRED -> renewsItself(now);
+            case REFUSED -> true;
+            case REVOKED -> notified != null;
+        };
+    }
+
+    /** Prepares the loss by which a closing client ends this hold. Completes when the holder has been notified of it. */
+    CompletableFuture<?> closing() {
+        // This thread knows, and an interrupt would disturb the closing of the connections.
+        if (toInterrupt == Thread.currentThread()) toInterrupt = null;
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        notified = done;
+        if (lossFuture == null) done.complete(true);
+        return stopped == null ? done : CompletableFuture.allOf(done, stopped);
+    }
+
+    /** If the client is closed during this hold, it releases the lease only after this stage. */
+    void delayReleaseOnClose(CompletableFuture<?> stage) {
+        resource.runUnderMutex(actions -> stopped = stage);
     }
 
     /**
@@ -157,8 +196,10 @@ final class Hold {
 
     private void tellLoss(LossCause why, Duration held, List<Runnable> actions) {
         LockClient client = resource.client();
-        actions.add(() -> client.tellLater(listener -> listener.lost(resource.subject(), held, why)));
-        actions.add(() -> client.traceLater(trail, each -> each.lost(why)));
+        if (client.isHeard())
+            actions.add(() ->
+                    client.lossEvents.add(() -> client.tell(listener -> listener.lost(resource.subject(), held, why))));
+        if (trail != LockTracer.Trail.NONE) actions.add(() -> client.lossEvents.add(() -> trail.lost(why)));
     }
 
     /** Reports to the trace, on this thread, that the caller has received the hold. */

@@ -56,6 +56,8 @@ class JavaLock implements Lock {
     @Override
     public final void unlock() {
         ReentrantHold mine = holds.get(subject);
+        if (mine == null && holds.forgotLosses())
+            throw new LeaseLostException("the lease of " + subject + " was lost, or this thread never held it");
         if (mine == null)
             throw new IllegalMonitorStateException(
                     subject + " is not held by " + Thread.currentThread().getName());

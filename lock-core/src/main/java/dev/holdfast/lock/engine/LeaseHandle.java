@@ -101,7 +101,8 @@ public abstract class LeaseHandle implements Lease {
     @Override
     public CompletionStage<ReleaseOutcome> releaseAsync() {
         return onCallbacks(released().thenApply(outcome -> {
-            client().callback(() -> reportRelease(outcome));
+            if (client().isHeard() || hold.trail != LockTracer.Trail.NONE)
+                client().events.offer(() -> reportRelease(outcome));
             return outcome;
         }));
     }
@@ -159,6 +160,11 @@ public abstract class LeaseHandle implements Lease {
         public ReleaseOutcome releaseAfter(Duration rest) {
             hold.resource.runUnderMutex(actions -> hold.storeLease.keepAfterRelease(rest));
             return release();
+        }
+
+        @Override
+        public void delayReleaseOnClose(CompletableFuture<?> stopped) {
+            hold.delayReleaseOnClose(stopped);
         }
 
         @Override

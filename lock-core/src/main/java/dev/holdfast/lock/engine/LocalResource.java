@@ -167,17 +167,30 @@ final class LocalResource {
         runUnderMutex(actions -> lose(hold.storeLease, LossCause.REFUSED, actions));
     }
 
-    /** Fails all waiting requests and releases all holds. Completes when the store has answered the releases. */
+    /** Fails all waiting requests and revokes all holds. Completes when the store has answered the releases. */
     CompletableFuture<?> close() {
         return callUnderMutex(actions -> {
             waiting.failAll(LockClient.closedException(), actions);
             StoreLease idle = retained;
             if (idle != null) return giveUpRetained(idle, actions);
             return CompletableFuture.allOf(List.copyOf(storeLeases.all()).stream()
-                    .flatMap(storeLease -> List.copyOf(storeLease.holds()).stream())
-                    .map(hold -> release(hold, actions))
+                    .map(storeLease -> revokeOnClose(storeLease, actions))
                     .toArray(CompletableFuture<?>[]::new));
         });
+    }
+
+    /** The holders may still be working. So the lease is released only after they were notified; otherwise it expires. */
+    private CompletableFuture<?> revokeOnClose(StoreLease storeLease, List<Runnable> actions) {
+        CompletableFuture<?>[] notified =
+                storeLease.holds().stream().map(Hold::closing).toArray(CompletableFuture<?>[]::new);
+        storeLeases.remove(storeLease);
+        storeLease.end();
+        storeLease.lose(LossCause.REVOKED, actions);
+        CompletableFuture<ReleaseOutcome> released = new CompletableFuture<>();
+        actions.add(() -> CompletableFuture.allOf(notified)
+                .thenCompose(all -> RetryingRelease.release(client, name(), storeLease))
+                .thenAccept(released::complete));
+        return released;
     }
 
     // ---- messages of the store, and polls

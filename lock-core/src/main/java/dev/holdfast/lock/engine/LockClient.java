@@ -13,6 +13,7 @@ import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.Deadline;
+import dev.holdfast.lock.internal.EventQueue;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.Gaps;
 import dev.holdfast.lock.internal.Listeners;
@@ -46,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * One client of a {@link LeaseStore}: the table of the names in use, and what they share, such as the store, the clock,
  * the timers and the queues for renewals and releases.
  *
- * <p>States: open, then closed. {@link #close} fails the waiting callers and releases what is held; it blocks until the
+ * <p>States: open, then closed. {@link #close} fails the waiting callers and revokes what is held; it blocks until the
  * store has answered, for the client's patience at most.
  *
  * <p>Invariant: the table has one {@link LocalResource} for each name that is held or waited for here, and none for an
@@ -66,11 +67,31 @@ public final class LockClient implements GrantListener {
     /** The numbers of owner ids have 36 bits: a quorum makes longer ones of them. */
     private static final int UNUSED_BITS = 28;
 
+    /** Threads and queue slots for the listener and the tracer. An outage causes events for each lease, again and again. */
+    private static final int LISTENER_THREADS = 16;
+
+    private static final int LISTENER_BACKLOG = 65_536;
+
+    /** Threads for the dependents of {@code whenLost()}, which may block while they stop the holder's work. */
+    private static final int WHEN_LOST_THREADS = 128;
+
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
+
     final LeaseStore store;
     final TimeSource time;
     final TimerQueue timers;
     final RenewalBatcher renewals;
     final ReleaseQueue releases = new ReleaseQueue(this);
+    final LossLog lossLog = new LossLog(this);
+
+    /** Events for the listener and the tracer, except losses. */
+    final EventQueue events;
+
+    /** Losses for the listener and the tracer. They wait behind no other event. */
+    final EventQueue lossEvents;
+
+    /** Losses for their holders. They wait for no listener. */
+    final EventQueue lossNotifications;
 
     /** The releases under way that bypass {@link #releases}. */
     final AtomicInteger releasesUnderWay = new AtomicInteger();
@@ -126,6 +147,9 @@ public final class LockClient implements GrantListener {
         this.patience = patience;
         this.tokenMemory = tokenMemory;
         this.callbacks = callbacks;
+        events = new EventQueue("a LockListener or LockTracer", callbacks, LISTENER_THREADS, LISTENER_BACKLOG);
+        lossEvents = new EventQueue("a LockListener or LockTracer", callbacks, LISTENER_THREADS, Integer.MAX_VALUE);
+        lossNotifications = new EventQueue("whenLost()", callbacks, WHEN_LOST_THREADS, Integer.MAX_VALUE);
         this.time = time;
         this.random = random;
         id = clientId == null ? randomId() : clientId;
@@ -249,7 +273,7 @@ public final class LockClient implements GrantListener {
 
     /** Reports an event to a trace, on the callback executor. */
     void traceLater(LockTracer.Trail trail, Consumer<LockTracer.Trail> event) {
-        if (trail != LockTracer.Trail.NONE) callback(() -> event.accept(trail));
+        if (trail != LockTracer.Trail.NONE) events.offer(() -> event.accept(trail));
     }
 
     /** Whether there is a listener. */
@@ -262,9 +286,9 @@ public final class LockClient implements GrantListener {
         if (listeners != null) listeners.tell(event);
     }
 
-    /** Notifies the listener on the callback executor. */
+    /** Notifies the listener on the callback executor, unless its backlog is full. */
     void tellLater(Consumer<LockListener> event) {
-        if (isHeard()) callback(() -> tell(event));
+        if (isHeard()) events.offer(() -> tell(event));
     }
 
     /** Runs application code on the callback executor, where it cannot delay renewals. */
@@ -399,8 +423,8 @@ public final class LockClient implements GrantListener {
     // ---- closing
 
     /**
-     * Fails all waiting callers and releases all leases. Blocks until the store has answered, for the client's patience
-     * at most.
+     * Fails all waiting callers, notifies all holders of their loss, and then releases their leases. Blocks until the store
+     * has answered, for the client's patience at most.
      */
     public void close() {
         closed = true;
@@ -409,9 +433,10 @@ public final class LockClient implements GrantListener {
         Blocking.join(left.handle((done, failure) -> done));
         timers.cancel(patienceTimer);
         subscription.close();
+        lossLog.flush();
+        lossEvents.flush(FLUSH_TIMEOUT);
         timers.disarmIfEmpty();
         threads.close();
-        AsyncLog.flush();
     }
 
     boolean isClosed() {

@@ -130,8 +130,7 @@ public final class MultiAcquireCall {
         result.whenComplete((holds, failure) -> {
             if (result.isCancelled()) cancel();
         });
-        if (client.isClosed()) fail(LockClient.closedException());
-        else next();
+        next();
     }
 
     private List<LeaseHandle.OfLock> leases(List<Hold> holds) {
@@ -171,6 +170,7 @@ public final class MultiAcquireCall {
         int from = held.size();
         if (from == subjects.size()) finish();
         else if (result.isDone()) cancelled();
+        else if (client.isClosed()) fail(LockClient.closedException());
         else if (together && from % BATCH == 0) takeBatch(from, Math.min(from + BATCH, subjects.size()));
         else takeOne();
     }

@@ -3,6 +3,7 @@ package dev.holdfast.lock.internal;
 import dev.holdfast.lock.ReleaseOutcome;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** What other modules of this library can do with the lease of a lock, beyond what applications can. */
 public interface EngineLease {
@@ -21,4 +22,10 @@ public interface EngineLease {
      * of their own. The id itself is a secret, because whoever knows it can release the lock.
      */
     Optional<String> ownerDigest();
+
+    /**
+     * If the client is closed while this lease is held, it releases the lease only after this stage has completed. For a
+     * holder whose work stops on another thread than that of {@code whenLost()}.
+     */
+    void delayReleaseOnClose(CompletableFuture<?> stopped);
 }

@@ -1,21 +1,30 @@
 package dev.holdfast.lock.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.holdfast.lock.EngineAccess;
 import dev.holdfast.lock.Lease;
+import dev.holdfast.lock.LeaseLostException;
+import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.Locks;
+import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.testing.FaultyStore.Fault;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Closing a client releases everything that it holds or waits for. */
+/** Closing a client notifies its holders of their loss, and releases everything that it holds or waits for. */
 public abstract class ClosingContract extends Contract {
 
     /** One lease of each kind, all of them exclusive. */
@@ -56,11 +65,62 @@ public abstract class ClosingContract extends Contract {
         long began = fixture.time().nanos();
         close(peer);
         assertThat(leases).noneMatch(Lease::isHeld);
-        for (Lease each : leases) assertThat(each.release()).isEqualTo(ReleaseOutcome.RELEASED);
+        for (Lease each : leases) assertThat(each.release()).isEqualTo(ReleaseOutcome.LOST);
         for (CompletionStage<? extends Lease> each : waiters)
             assertThat(await(each).isHeld()).isTrue();
         inTime(leases(0.7), began);
         assertThat(EngineAccess.names(peer.locks())).isZero();
+    }
+
+    @Test
+    void eachHolderIsNotifiedBeforeItsLeaseIsReleased() throws Exception {
+        Queue<Runnable> callbacks = new ConcurrentLinkedQueue<>();
+        AtomicBoolean delayed = new AtomicBoolean();
+        Peer peer = peer(settings -> settings.patience(leases(0.6)).callbacks(task -> {
+            if (delayed.get()) callbacks.add(task);
+            else task.run();
+        }));
+        List<CompletionStage<LossCause>> losses =
+                takeAll(peer).stream().map(Lease::whenLost).toList();
+        List<CompletionStage<? extends Lease>> waiters = askForAll(peer().locks());
+        delayed.set(true);
+        Call<Boolean> closing = call(() -> {
+            peer.locks().close();
+            return true;
+        });
+        fixture.eventually("all losses are queued", () -> callbacks.size() == 6);
+        fixture.passes(leases(0.1));
+        assertThat(waiters).filteredOn(Contract::isDone).as("only the reader").containsExactly(waiters.get(3));
+        callbacks.forEach(Runnable::run);
+        closing.get();
+        for (CompletionStage<LossCause> each : losses) assertThat(await(each)).isEqualTo(LossCause.REVOKED);
+        for (CompletionStage<? extends Lease> each : waiters)
+            assertThat(await(each).isHeld()).isTrue();
+    }
+
+    @Test
+    void closingInterruptsOtherHoldersButNotItsOwnThread() throws Exception {
+        Peer peer = peer();
+        LeaseOptions options = renewed().withInterruptOnLoss(true);
+        CountDownLatch working = new CountDownLatch(1);
+        Call<ReleaseOutcome> worker = call(() -> {
+            Lease lease = peer.locks().lock(name, options).acquire();
+            working.countDown();
+            assertThatThrownBy(new CountDownLatch(1)::await).isInstanceOf(InterruptedException.class);
+            return lease.release();
+        });
+        fixture.eventually("it works", () -> working.getCount() == 0);
+        Call<Boolean> closer = call(() -> {
+            Lease own = peer.locks().lock(name + "2", options).acquire();
+            Lock view = peer.locks().lock(name + "3").asJavaLock();
+            view.lock();
+            peer.locks().close();
+            assertThatThrownBy(view::unlock).isInstanceOf(LeaseLostException.class);
+            assertThatThrownBy(own::renew).hasMessageContaining("client was closed");
+            return Thread.interrupted();
+        });
+        assertThat(closer.get()).isFalse();
+        assertThat(worker.get()).isEqualTo(ReleaseOutcome.LOST);
     }
 
     @Test

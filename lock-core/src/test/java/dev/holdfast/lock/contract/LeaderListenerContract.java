@@ -4,12 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.election.LeaderListener;
+import dev.holdfast.lock.election.Leadership;
+import dev.holdfast.lock.spi.Kind;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Listeners of an election that are slow, throw, or call the election. */
 public abstract class LeaderListenerContract extends ElectionContract {
@@ -41,14 +49,14 @@ public abstract class LeaderListenerContract extends ElectionContract {
 
     @Test
     @DisplayName(
-            "a slow onElected is followed by its onLost, delays neither the loss nor the next leader, and overlaps with no other call")
+            "a slow onElected is followed by its onLost, delays no loss, and the next leader for the grace at most, and overlaps with no other call")
     void aSlowListenerDelaysOnlyItself() throws Exception {
         CountDownLatch goOn = new CountDownLatch(1);
         List<String> heard = new CopyOnWriteArrayList<>();
         Candidacy slow = candidate(
                 peer(),
                 renewed(),
-                settings -> settings.callbacks(threads()).listener(new LeaderListener() {
+                settings -> settings.callbacks(threads()).grace(leases(0.1)).listener(new LeaderListener() {
                     @Override
                     public void onElected(long epoch) {
                         heard.add("elected " + epoch);
@@ -69,7 +77,7 @@ public abstract class LeaderListenerContract extends ElectionContract {
         assertThat(slow.leads()).isFalse();
         other.election.resign();
         long second = epoch(slow.comesToLead());
-        slow.election.resign();
+        await(slow.election.resignAsync());
         assertThat(heard).containsExactly("elected " + first);
         goOn.countDown();
         fixture.eventually("all is heard", () -> heard.size() == 6);
@@ -111,5 +119,94 @@ public abstract class LeaderListenerContract extends ElectionContract {
         fixture.eventually("it has resigned", () -> led.size() == 2);
         assertThat(led).containsExactly(true, false);
         becomesFree(name);
+    }
+
+    /** The ways in which a leader ends its leadership itself. */
+    enum Ending {
+        ELECTION_CLOSED,
+        CLIENT_CLOSED,
+        TASK_RETURNED
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theNextLeaderIsElectedAfterOnLostHasReturned(Ending ending) throws Exception {
+        CountDownLatch taskEnds = new CountDownLatch(1);
+        CountDownLatch stopping = new CountDownLatch(1);
+        CountDownLatch stopped = new CountDownLatch(1);
+        Candidacy old = candidate(
+                peer(settings -> settings.patience(Duration.ofMinutes(1))),
+                lasting(),
+                settings -> settings.callbacks(threads())
+                        .grace(Duration.ofMinutes(1))
+                        .listener(new LeaderListener() {
+                            @Override
+                            public void onLost(long epoch, Optional<LossCause> cause) {
+                                stopping.countDown();
+                                uninterruptibly(stopped);
+                            }
+                        }));
+        old.election.runWhileLeader(threads(), leadership -> taskEnds.await());
+        old.comesToLead();
+        Candidacy next = candidate().campaigns();
+        Call<Boolean> end = call(() -> {
+            if (ending == Ending.ELECTION_CLOSED) old.election.close();
+            else if (ending == Ending.CLIENT_CLOSED) old.peer.locks().close();
+            else taskEnds.countDown();
+            return true;
+        });
+        fixture.eventually("onLost runs", () -> stopping.getCount() == 0);
+        fixture.during(leases(0.3), "nobody leads", () -> !old.leads() && !next.leads());
+        if (ending != Ending.TASK_RETURNED) assertThat(end.isDone()).isFalse();
+        stopped.countDown();
+        next.comesToLead();
+        end.get();
+    }
+
+    @Test
+    void theOnlyCallbackThreadMayResignWithoutWaitingForTheGrace() {
+        ExecutorService only = Executors.newSingleThreadExecutor(task -> {
+            Thread thread = new Thread(task);
+            fixture.started(thread);
+            return thread;
+        });
+        try {
+            Candidacy leader = candidate(
+                    peer(), lasting(), settings -> settings.callbacks(only).grace(Duration.ofHours(1)));
+            long epoch = epoch(leader.campaigns().comesToLead());
+            fixture.eventually("it has heard", () -> !leader.heard.isEmpty());
+            await(CompletableFuture.runAsync(leader.election::resign, only));
+            assertThat(leader.heard).containsExactly("elected " + epoch, "lost " + epoch);
+        } finally {
+            only.shutdown();
+        }
+    }
+
+    @Test
+    void aLeaderHearsAReleaseRequestAndMayHandOver() {
+        List<String> heard = new CopyOnWriteArrayList<>();
+        CompletableFuture<Leadership> leading = new CompletableFuture<>();
+        CountDownLatch handOver = new CountDownLatch(1);
+        LeaderListener listener = new LeaderListener() {
+            @Override
+            public void onReleaseRequested(long epoch, String by) {
+                heard.add(epoch + " " + by);
+            }
+        };
+        Candidacy old =
+                candidate(peer(), lasting(), settings -> settings.listener(new LeaderListener() {}.andThen(listener)));
+        old.election.runWhileLeader(threads(), leadership -> {
+            leading.complete(leadership);
+            handOver.await();
+        });
+        Leadership leadership = await(leading);
+        Candidacy next = candidate().campaigns();
+        await(peer().locks().inspector().requestReleaseAsync(Kind.LOCK, name, "operator"));
+        assertThat(await(leadership.whenReleaseRequested())).isEqualTo("operator");
+        fixture.eventually("the listener has heard", () -> !heard.isEmpty());
+        assertThat(heard).containsExactly(leadership.epoch() + " operator");
+        assertThat(old.leads()).isTrue();
+        handOver.countDown();
+        next.comesToLead();
     }
 }

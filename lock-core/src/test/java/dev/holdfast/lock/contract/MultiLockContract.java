@@ -110,9 +110,9 @@ public abstract class MultiLockContract extends Contract {
     @Test
     void tooManyLocksAreRefusedAtOnce() {
         Peer peer = peer();
-        assertThatThrownBy(() -> many(peer, 10_001))
+        assertThatThrownBy(() -> many(peer, 100_001))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("10000 at most, not 10001");
+                .hasMessageContaining("100000 at most, not 100001");
     }
 
     @Test

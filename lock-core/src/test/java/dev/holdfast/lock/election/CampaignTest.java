@@ -115,7 +115,7 @@ class CampaignTest {
         assertThat(leads.isLeader()).isFalse();
         time.advance(Duration.ofMinutes(10));
         assertThat(pauses).hasSizeBetween(60, 200);
-        assertThat(reported).containsExactly("leader elected");
+        assertThat(reported).containsExactly("leader elected", "leader lost");
         leads.close();
         waits.close();
         assertThat(reported).containsExactly("leader elected", "leader lost");

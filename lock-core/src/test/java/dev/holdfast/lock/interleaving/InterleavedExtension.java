@@ -3,6 +3,8 @@ package dev.holdfast.lock.interleaving;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
@@ -26,13 +28,21 @@ final class InterleavedExtension implements InvocationInterceptor {
         constructor.setAccessible(true);
         Method body = woven.getDeclaredMethod(method.getExecutable().getName());
         body.setAccessible(true);
-        search(() -> {
-            try {
-                body.invoke(constructor.newInstance());
-            } catch (InvocationTargetException e) {
-                throw e.getCause();
-            }
-        });
+        // The log is written by a thread outside the schedule, so a seed would not repeat its run.
+        Logger library = Logger.getLogger("dev.holdfast");
+        Level level = library.getLevel();
+        library.setLevel(Level.OFF);
+        try {
+            search(() -> {
+                try {
+                    body.invoke(constructor.newInstance());
+                } catch (InvocationTargetException e) {
+                    throw e.getCause();
+                }
+            });
+        } finally {
+            library.setLevel(level);
+        }
     }
 
     private static void search(Schedule.Task body) throws InterruptedException {

@@ -2,13 +2,18 @@ package dev.holdfast.lock.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.holdfast.lock.DistributedSemaphore;
 import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.LockListener;
 import dev.holdfast.lock.Locks;
+import dev.holdfast.lock.LossCause;
+import dev.holdfast.lock.PermitLease;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.internal.CallbackExecutors;
+import dev.holdfast.lock.testing.FaultyStore;
 import dev.holdfast.lock.testing.VirtualTime;
 import java.time.Duration;
 import java.util.List;
@@ -16,10 +21,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A listener that does not return delays only the caller whose event it handles. Leases expire in virtual time. */
 @Timeout(60)
@@ -32,6 +41,7 @@ class SlowListenerTest {
     private final InMemoryLeaseStore store = new InMemoryLeaseStore(time);
     private final CountDownLatch done = new CountDownLatch(1);
     private final List<String> entered = new CopyOnWriteArrayList<>();
+    private final AtomicInteger losses = new AtomicInteger();
     private final Locks bystander = Locks.builder(store).time(time).build();
 
     private Locks slowAt(String event) {
@@ -74,6 +84,12 @@ class SlowListenerTest {
         @Override
         public void refused(Subject subject, Duration waited, Refusal refusal) {
             enter(subject, "refused");
+        }
+
+        @Override
+        public void lost(Subject subject, Duration held, LossCause cause) {
+            enter(subject, "lost");
+            losses.incrementAndGet();
         }
 
         @Override
@@ -150,5 +166,35 @@ class SlowListenerTest {
         CompletableFuture<Boolean> canceller = CompletableFuture.supplyAsync(() -> waiter.cancel(false));
         listenerIsEntered(1);
         assertThat(canceller.get(30, TimeUnit.SECONDS)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"renewed", "lost"})
+    void manyEventsTakeFewThreadsAndNoLossIsDropped(String event) {
+        AtomicInteger running = new AtomicInteger();
+        FaultyStore wire = new FaultyStore(store);
+        Locks locks = Locks.builder(wire)
+                .time(time)
+                .listener(new Slow(event))
+                .callbacks(task -> {
+                    running.incrementAndGet();
+                    CallbackExecutors.DEFAULT.execute(() -> {
+                        task.run();
+                        running.decrementAndGet();
+                    });
+                })
+                .build();
+        DistributedSemaphore permits = locks.semaphore("a", 500).withOptions(RENEWED);
+        List<PermitLease> leases = Stream.generate(() -> permits.tryAcquire().orElseThrow())
+                .limit(500)
+                .toList();
+        CountDownLatch notified = new CountDownLatch(500);
+        leases.forEach(lease -> lease.whenLost().thenRun(notified::countDown));
+        time.advance(LEASE);
+        wire.fault(FaultyStore.Fault.REFUSED);
+        time.advance(LEASE);
+        Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> notified.getCount() == 0 && running.get() == 16);
+        done.countDown();
+        Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> losses.get() == leases.size());
     }
 }
