@@ -63,7 +63,24 @@ final class CounterEngine {
         this.steps = new Steps(settings.time, settings.patience, callbacks, settings.backlog);
         this.idleSessions = new IdleSessions(settings.time);
         this.backlog = settings.backlog;
-        this.pauses = new PauseDetector(time, Math.max(patience / 8, SHORTEST_PAUSE), () -> !pipelines.isEmpty());
+        this.pauses = pauseDetector();
+    }
+
+    /** An engine of the same client for another store, whose names are independent of these. */
+    CounterEngine(CounterEngine client, CounterStore store) {
+        this.store = store;
+        this.time = client.time;
+        this.callbacks = client.callbacks;
+        this.listener = client.listener;
+        this.patience = client.patience;
+        this.steps = client.steps;
+        this.idleSessions = new IdleSessions(client.time);
+        this.backlog = client.backlog;
+        this.pauses = pauseDetector();
+    }
+
+    private PauseDetector pauseDetector() {
+        return new PauseDetector(time, Math.max(patience / 8, SHORTEST_PAUSE), () -> !pipelines.isEmpty());
     }
 
     /** Sends a call, alone or together with others on the same counter. Every failure is reported through the call. */

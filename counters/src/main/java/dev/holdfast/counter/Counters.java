@@ -9,6 +9,7 @@ import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 public final class Counters implements AutoCloseable {
 
     private final CounterEngine engine;
+
+    /** The engine of the plain counters; created with the first of them. */
+    private final AtomicReference<@Nullable CounterEngine> plain = new AtomicReference<>();
 
     /** The buffered counters that are open. */
     private final Set<WriteBehind> buffers = ConcurrentHashMap.newKeySet();
@@ -95,6 +100,41 @@ public final class Counters implements AutoCloseable {
      */
     public AtomicCounter counter(String name, CounterOptions options) {
         return new StoredCounter(Check.name("name", name), Check.notNull("options", options), engine);
+    }
+
+    /**
+     * {@return the counter on this Redis key, with {@link CounterOptions#defaults()}} No I/O.
+     *
+     * @param key as for {@link #plainCounter(String, CounterOptions)}
+     */
+    public AtomicCounter plainCounter(String key) {
+        return plainCounter(key, CounterOptions.defaults());
+    }
+
+    /**
+     * {@return the counter on this Redis key} Other programs may use the key at the same time, with {@code INCR}, {@code
+     * INCRBY} or Redisson's {@code RAtomicLong}, so an existing counter needs no migration. If the key holds anything but
+     * a 64-bit integer, calls fail with {@link NotANumberException} and leave it unchanged. No I/O.
+     *
+     * @param key used exactly as given, without the client's namespace; not blank, at most 512 bytes in UTF-8, no control
+     *     characters
+     * @param options how the returned handle behaves
+     * @throws IllegalArgumentException if the options ask for exactly-once, which needs a second key
+     */
+    public AtomicCounter plainCounter(String key, CounterOptions options) {
+        Check.name("key", key);
+        if (Check.notNull("options", options).exactlyOnce())
+            throw new IllegalArgumentException("options must not be exactly-once for the plain counter \"" + key
+                    + "\": that needs a second key in the same hash slot");
+        return new StoredCounter(key, options, plainEngine());
+    }
+
+    private CounterEngine plainEngine() {
+        CounterEngine known = Objects.requireNonNull(plain.updateAndGet(
+                before -> before != null ? before : new CounterEngine(engine, engine.store.plainKeys())));
+        // Either close() finds the engine, or this check sees that the client is closed.
+        if (closed) known.close();
+        return known;
     }
 
     /**
@@ -188,7 +228,9 @@ public final class Counters implements AutoCloseable {
         closed = true;
         Blocking.join(CompletableFuture.allOf(
                 buffers.stream().map(WriteBehind::closeAsync).toArray(CompletableFuture[]::new)));
-        engine.steps.awaitAtMostPatience(engine.close());
+        CounterEngine second = plain.get();
+        engine.steps.awaitAtMostPatience(
+                second == null ? engine.close() : CompletableFuture.allOf(engine.close(), second.close()));
         engine.steps.close();
         engine.listener.flush();
         if (ownThreads != null) ownThreads.shutdown();

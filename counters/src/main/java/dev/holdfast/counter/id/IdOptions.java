@@ -18,22 +18,24 @@ public final class IdOptions {
     /** Maximum block size: 65 536 ids. */
     public static final int MAX_BLOCK = IdStore.MAX_BLOCK;
 
-    private static final IdOptions DEFAULTS = leased(Mode.TIMED, 10_000);
-    private static final IdOptions PLAIN = leased(Mode.PLAIN, 1_000);
-    private static final IdOptions STRICT = new IdOptions(Mode.STRICT, 1, 0);
+    private static final IdOptions DEFAULTS = leased(Mode.TIMED, 10_000, 1);
+    private static final IdOptions PLAIN = leased(Mode.PLAIN, 1_000, 1);
+    private static final IdOptions STRICT = new IdOptions(Mode.STRICT, 1, 0, 1);
 
     private final Mode mode;
     private final int block;
     private final int lowWater;
+    private final long first;
 
-    private IdOptions(Mode mode, int block, int lowWater) {
+    private IdOptions(Mode mode, int block, int lowWater, long first) {
         this.mode = mode;
         this.block = block;
         this.lowWater = lowWater;
+        this.first = first;
     }
 
-    private static IdOptions leased(Mode mode, int block) {
-        return new IdOptions(mode, block, block / 2);
+    private static IdOptions leased(Mode mode, int block, long first) {
+        return new IdOptions(mode, block, block / 2, first);
     }
 
     /**
@@ -81,7 +83,7 @@ public final class IdOptions {
     public IdOptions withBlock(int ids) {
         Check.range("ids", ids, 1, MAX_BLOCK);
         leasedOnly("ids", ids);
-        return leased(mode, ids);
+        return leased(mode, ids, first);
     }
 
     /**
@@ -94,7 +96,18 @@ public final class IdOptions {
     public IdOptions withLowWater(int ids) {
         Check.range("ids", ids, 0, block);
         leasedOnly("ids", ids);
-        return new IdOptions(mode, block, ids);
+        return new IdOptions(mode, block, ids, first);
+    }
+
+    /**
+     * With a first value: the sequence starts there, to continue above the ids of an earlier generator. A sequence that is
+     * below this value skips ahead; one that is beyond it is not affected, so every process may set it at every start.
+     *
+     * @param first at least 1, which is the default
+     * @return a copy with this setting
+     */
+    public IdOptions withFirst(long first) {
+        return new IdOptions(mode, block, lowWater, Check.positive("first", first));
     }
 
     private void leasedOnly(String parameter, int value) {
@@ -117,22 +130,32 @@ public final class IdOptions {
         return lowWater;
     }
 
+    /** {@return the smallest id} */
+    public long first() {
+        return first;
+    }
+
     static String describe(Mode mode) {
         return mode.name().toLowerCase(Locale.ROOT) + " ids";
     }
 
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof IdOptions that && mode == that.mode && block == that.block && lowWater == that.lowWater;
+        return other instanceof IdOptions that
+                && mode == that.mode
+                && block == that.block
+                && lowWater == that.lowWater
+                && first == that.first;
     }
 
     @Override
     public int hashCode() {
-        return (mode.ordinal() * 31 + block) * 31 + lowWater;
+        return ((mode.ordinal() * 31 + block) * 31 + lowWater) * 31 + Long.hashCode(first);
     }
 
     @Override
     public String toString() {
-        return "IdOptions[" + describe(mode) + ", block=" + block + ", lowWater=" + lowWater + ']';
+        return "IdOptions[" + describe(mode) + ", block=" + block + ", lowWater=" + lowWater
+                + (first == 1 ? "" : ", first=" + first) + ']';
     }
 }

@@ -53,7 +53,9 @@ public interface IdSequence {
         Check.notNull("counters", counters);
         Check.name("name", name);
         Check.notNull("options", options);
-        return options.mode() == Mode.STRICT ? new StrictIds(counters, name) : new LeasedIds(counters, name, options);
+        return options.mode() == Mode.STRICT
+                ? new StrictIds(counters, name, options)
+                : new LeasedIds(counters, name, options);
     }
 
     /** {@return the name, the same for everybody who shares it} */

@@ -180,7 +180,8 @@ final class LeasedIds implements IdSequence {
 
     private CompletionStage<Block> requestBlock() {
         Continuity asked = Continuity.sinceNow(steps.time());
-        return store.lease(name, options.mode(), options.block(), highest).thenApply(reply -> block(reply, asked));
+        return store.lease(name, options.mode(), options.block(), Math.max(highest, options.first()))
+                .thenApply(reply -> block(reply, asked));
     }
 
     private Block block(IdStore.Reply reply, Continuity asked) {

@@ -6,10 +6,14 @@ import dev.holdfast.counter.CounterOverflowException;
 import dev.holdfast.counter.Counters;
 import dev.holdfast.counter.SettingsMismatchException;
 import dev.holdfast.counter.UnexpectedValueException;
+import dev.holdfast.counter.spi.CounterStore;
 import dev.holdfast.counter.spi.IdStore;
 import dev.holdfast.counter.spi.IdStore.Mode;
+import dev.holdfast.counter.spi.Operation;
+import dev.holdfast.counter.spi.Request;
 import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.internal.Futures;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +29,8 @@ import java.util.concurrent.locks.ReentrantLock;
 final class StrictIds implements IdSequence {
 
     private final Steps steps;
-    private final IdStore store;
+    private final CounterStore store;
+    private final IdOptions options;
     private final String name;
     private final AtomicCounter counter;
 
@@ -33,9 +38,10 @@ final class StrictIds implements IdSequence {
     private final ReentrantLock lock = new ReentrantLock();
     private final Deque<CompletableFuture<Long>> queued = new ArrayDeque<>();
 
-    StrictIds(Counters counters, String name) {
+    StrictIds(Counters counters, String name, IdOptions options) {
         this.steps = counters.steps();
-        this.store = counters.store().ids();
+        this.store = counters.store();
+        this.options = options;
         this.name = name;
         this.counter = counters.counter(name + "/ids", CounterOptions.defaults().withExactlyOnce(true));
     }
@@ -47,7 +53,7 @@ final class StrictIds implements IdSequence {
 
     @Override
     public IdOptions options() {
-        return IdOptions.strict();
+        return options;
     }
 
     @Override
@@ -107,7 +113,16 @@ final class StrictIds implements IdSequence {
     }
 
     private CompletionStage<Void> makeStrict() {
-        return steps.repeatable(toString(), () -> store.beStrict(name)).thenAccept(this::check);
+        return steps.repeatable(toString(), () -> store.ids().beStrict(name))
+                .thenAccept(this::check)
+                .thenCompose(checked -> skipToFirst());
+    }
+
+    /** Bypasses the counter, whose stages complete on the callback executor. The first increment reports a bad value. */
+    private CompletionStage<Void> skipToFirst() {
+        if (options.first() == 1) return CompletableFuture.completedFuture(null);
+        Request raise = new Request(counter.name(), new Operation.Raise(options.first() - 1), Duration.ZERO, null);
+        return steps.repeatable(toString(), () -> store.apply(raise)).thenAccept(answer -> {});
     }
 
     private void check(IdStore.Reply reply) {

@@ -31,6 +31,7 @@ public final class InMemoryCounterStore implements CounterStore {
     private final InMemoryWindowStore windows;
     private final InMemoryIdStore ids;
     private final InMemoryRegionStore regions;
+    private final InMemoryCounterStore plain;
 
     /** A store that uses the system clock. */
     public InMemoryCounterStore() {
@@ -43,7 +44,12 @@ public final class InMemoryCounterStore implements CounterStore {
      * @param clock another one in tests
      */
     public InMemoryCounterStore(TimeSource clock) {
-        time = new StoreTimer(Check.notNull("time", clock));
+        this(new StoreTimer(Check.notNull("time", clock)), false);
+    }
+
+    private InMemoryCounterStore(StoreTimer time, boolean isPlain) {
+        this.time = time;
+        plain = isPlain ? this : new InMemoryCounterStore(time, true);
         entries = new ExpiringMap<>(time, CounterEntry::new);
         versions = new InMemoryVersionStore(time);
         claims = new InMemoryClaimStore(time);
@@ -68,6 +74,11 @@ public final class InMemoryCounterStore implements CounterStore {
     @Override
     public CompletionStage<Answer> initialize(String name, long value, Duration expiry) {
         return entries.step(name, (entry, now) -> entry.initialize(value, expiry.toNanos(), now));
+    }
+
+    @Override
+    public CounterStore plainKeys() {
+        return plain;
     }
 
     @Override

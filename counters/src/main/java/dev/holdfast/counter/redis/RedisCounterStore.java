@@ -47,12 +47,14 @@ public final class RedisCounterStore implements CounterStore {
     private final RedisIdStore ids = new RedisIdStore(this);
     private final RedisReservationStore reservations = new RedisReservationStore(this);
     private final RedisRegionStore regions = new RedisRegionStore(this);
+    private final RedisCounterStore plain;
     private volatile boolean closed;
 
     private RedisCounterStore(RedisTransport transport) {
         this.transport = transport;
         runner = new ScriptRunner(transport);
         additions = new AdditionBatcher(transport, runner);
+        plain = transport instanceof PlainKeyTransport ? this : new RedisCounterStore(new PlainKeyTransport(transport));
     }
 
     /**
@@ -92,6 +94,11 @@ public final class RedisCounterStore implements CounterStore {
         if (ticket != null) keys.add(slot(request.name(), ticket.session()));
         if (verb.bounded()) keys.addAll(RedisReservationStore.keys(request.name()));
         return keys;
+    }
+
+    @Override
+    public CounterStore plainKeys() {
+        return plain;
     }
 
     @Override
@@ -182,5 +189,6 @@ public final class RedisCounterStore implements CounterStore {
     @Override
     public void close() {
         closed = true;
+        plain.closed = true;
     }
 }

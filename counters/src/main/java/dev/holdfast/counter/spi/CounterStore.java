@@ -84,6 +84,17 @@ public interface CounterStore extends AutoCloseable {
     }
 
     /**
+     * {@return a view of this store in which the name of a counter is its key, exactly as given} Other programs may count
+     * on these keys too. The view supports {@link #apply} without a ticket, {@link #initialize} and {@link #secure}, and is
+     * closed with this store. No I/O.
+     *
+     * @throws UnsupportedOperationException if this store has none
+     */
+    default CounterStore plainKeys() {
+        throw new UnsupportedOperationException("this store keeps no counters on the application's own keys");
+    }
+
+    /**
      * {@return the store for reservations of units of these counters}
      *
      * @throws UnsupportedOperationException if this store has none

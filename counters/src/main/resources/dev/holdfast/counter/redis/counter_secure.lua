@@ -5,13 +5,14 @@
 --
 -- returns  {written, request}
 --
--- WAIT counts from the last write of its connection, so there has to be one. A missing value becomes a zero for a
--- millisecond, which reads the same. May be repeated.
+-- WAIT counts from the last write of its connection, so there has to be one. A missing value is written and deleted
+-- again: a key that stayed with a short TTL would take the next increments with it. May be repeated.
 
 local value = redis.call('GET', KEYS[1])
 if value then
   redis.call('SET', KEYS[1], value, 'KEEPTTL')
 else
-  redis.call('SET', KEYS[1], '0', 'PX', '1')
+  redis.call('SET', KEYS[1], '0')
+  redis.call('DEL', KEYS[1])
 end
 return {'written', ARGV[1]}

@@ -69,6 +69,20 @@ public abstract class IdSequenceContract extends NounContract {
 
     @ParameterizedTest
     @MethodSource("kinds")
+    void aSequenceSkipsToItsFirstValueAndNeverGoesBackToIt(IdOptions options) throws Exception {
+        long first = (1L << 62) + 5;
+        assertThat(sequence(options).next()).isLessThan(first);
+        IdSequence moved = sequence(options.withFirst(first));
+        assertThat(moved.options()).isNotEqualTo(options);
+        assertThat(moved.nextAsync().toCompletableFuture().get(60, TimeUnit.SECONDS))
+                .isEqualTo(first);
+        assertThat(sequence(options.withFirst(first)).next()).isGreaterThan(first);
+        assertThat(sequence(options).next()).isGreaterThan(first);
+        assertThatThrownBy(() -> options.withFirst(0)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @ParameterizedTest
+    @MethodSource("kinds")
     void idsOfThreadsAndClientsAreUnique(IdOptions options) throws Exception {
         int threads = 6;
         int each = 300;
