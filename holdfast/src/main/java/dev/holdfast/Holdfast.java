@@ -24,6 +24,7 @@ import dev.holdfast.lock.LockListener;
 import dev.holdfast.lock.LockTracer;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.MultiLock;
+import dev.holdfast.lock.PlainLock;
 import dev.holdfast.lock.inspect.Inspector;
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.meeting.DistributedBarrier;
@@ -178,6 +179,16 @@ public class Holdfast implements AutoCloseable {
     }
 
     /**
+     * {@return the classic {@code SET NX PX} lock on this Redis key, which other programs may lock too} It has no fencing
+     * token and is not fair. No I/O.
+     *
+     * @param key used exactly as given, without the namespace; limited as a name is
+     */
+    public PlainLock plainLock(String key) {
+        return locks.plainLock(key);
+    }
+
+    /**
      * {@return the semaphore with this name} No I/O: the first acquisition checks whether the semaphore has this size.
      *
      * @param name as for a lock
@@ -245,6 +256,16 @@ public class Holdfast implements AutoCloseable {
      */
     public AtomicCounter counter(String name, CounterOptions options) {
         return counters.counter(name, options);
+    }
+
+    /**
+     * {@return the counter on this Redis key, which other programs may {@code INCR} at the same time} No I/O. See {@link
+     * Counters#plainCounter(String, CounterOptions)}, which also takes options.
+     *
+     * @param key used exactly as given, without the namespace; limited as a name is
+     */
+    public AtomicCounter plainCounter(String key) {
+        return counters.plainCounter(key);
     }
 
     /**

@@ -121,4 +121,15 @@ public interface DistributedLock {
      * Conditions are not supported.
      */
     Lock asJavaLock();
+
+    /**
+     * {@return the lease that the current thread holds through {@link #asJavaLock()}; empty if it holds none, or has lost it} The
+     * counterpart of {@code isHeldByCurrentThread()}, with the remaining time and the fencing token. Release the lock with
+     * {@code unlock()}, not through the lease. No I/O.
+     *
+     * @throws UnsupportedOperationException in an implementation outside this library that does not override it
+     */
+    default Optional<LockLease> currentLease() {
+        throw new UnsupportedOperationException("this lock does not know the leases of threads: " + name());
+    }
 }

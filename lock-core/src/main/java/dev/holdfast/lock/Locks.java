@@ -1,5 +1,6 @@
 package dev.holdfast.lock;
 
+import dev.holdfast.lock.engine.KeyLock;
 import dev.holdfast.lock.engine.LockClient;
 import dev.holdfast.lock.engine.NamedLock;
 import dev.holdfast.lock.engine.NamedReadWriteLock;
@@ -90,6 +91,17 @@ public final class Locks implements AutoCloseable {
      */
     public DistributedLock lock(String name, LeaseOptions options) {
         return new NamedLock(client, holds, Check.name("name", name), Mode.LOCK, Check.notNull("options", options));
+    }
+
+    /**
+     * {@return the classic {@code SET NX PX} lock on this Redis key, with {@link LeaseOptions#defaults()}} No I/O.
+     *
+     * @param key used exactly as given, without the client's namespace; limited as a name is. It is independent of the
+     *     {@linkplain #lock(String) lock} with that name
+     * @throws UnsupportedOperationException on a quorum
+     */
+    public PlainLock plainLock(String key) {
+        return new KeyLock(client.plain(), Check.name("key", key), LeaseOptions.defaults());
     }
 
     /**
@@ -289,7 +301,17 @@ public final class Locks implements AutoCloseable {
          */
         public Locks build() {
             LockClient client = new LockClient(
-                    store, listener, tracer, patience, tokenMemory, callbacks, time, application, clientId, random);
+                    store,
+                    listener,
+                    tracer,
+                    patience,
+                    tokenMemory,
+                    callbacks,
+                    time,
+                    application,
+                    clientId,
+                    random,
+                    false);
             client.tell(listener -> listener.opened(client.occupancy));
             return new Locks(client);
         }

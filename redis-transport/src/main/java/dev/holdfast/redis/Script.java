@@ -3,6 +3,7 @@ package dev.holdfast.redis;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -139,6 +140,15 @@ public final class Script {
     }
 
     /**
+     * {@return as {@link #orCommand(String, int)}, for a command that gets the first key and all of the caller's arguments}
+     *
+     * @param command the command
+     */
+    public Script orCommand(String command) {
+        return orCommand(command, Shortcut.ALL);
+    }
+
+    /**
      * {@return the command that may be sent in place of this script, or null}
      *
      * @param keys the script's {@code KEYS}
@@ -146,7 +156,15 @@ public final class Script {
      */
     public @Nullable List<String> command(List<String> keys, List<String> args) {
         Shortcut shortcut = role.shortcut;
-        return shortcut == null ? null : List.of(shortcut.command, keys.get(0), args.get(shortcut.argument));
+        if (shortcut == null) return null;
+        if (shortcut.argument != Shortcut.ALL)
+            return List.of(shortcut.command, keys.get(0), args.get(shortcut.argument));
+        List<String> command = new ArrayList<>(args.size() + 1);
+        command.add(shortcut.command);
+        command.add(keys.get(0));
+        // The last argument is the request's number.
+        command.addAll(args.subList(0, args.size() - 1));
+        return command;
     }
 
     /** {@return whether this script only keeps or releases what is already held} */
@@ -231,8 +249,10 @@ public final class Script {
         static final Role USUAL = new Role(false, false, false, Integer.MAX_VALUE, 0, null);
     }
 
-    /** @param argument the index in {@code ARGV} */
-    private record Shortcut(String command, int argument) {}
+    /** @param argument the index in {@code ARGV}, or {@link #ALL} */
+    private record Shortcut(String command, int argument) {
+        static final int ALL = -1;
+    }
 
     /** The text as one kind of server accepts it. */
     private static final class Form {

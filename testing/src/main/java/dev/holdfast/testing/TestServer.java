@@ -98,7 +98,8 @@ public final class TestServer implements AutoCloseable {
 
     /**
      * Ends the leases of all who hold this name, in whichever process: a lock, permits, or either side of a read/write
-     * lock. Returns when the holders know. Others may acquire it from now on.
+     * lock. Returns when the holders know. Others may acquire it from now on. A plain lock cannot be revoked:
+     * let its lease expire during an {@link #outage}.
      *
      * @param name the name of a lock, a semaphore or a read/write lock
      * @throws IllegalStateException if nobody holds the name

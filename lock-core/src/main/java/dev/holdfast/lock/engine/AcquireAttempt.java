@@ -12,6 +12,7 @@ import dev.holdfast.lock.internal.AskedAt;
 import dev.holdfast.lock.internal.Backoff;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.PlainLeaseStore;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.OwnerId;
@@ -154,6 +155,9 @@ final class AcquireAttempt {
     /** Whether the store may have this owner as a holder or in its queue. */
     private boolean mayBeInStore;
 
+    /** Whether an earlier request was granted or has failed, so that the owner may be the holder. */
+    private volatile boolean mayHold;
+
     /** The longest lease asked for so far: after that time the owner has expired in the store, whatever became of it. */
     private Duration longestLease = Duration.ZERO;
 
@@ -248,6 +252,13 @@ final class AcquireAttempt {
             @Nullable StoreLease from, OwnerId id, Duration lease, boolean queue, long waitedNanos) {
         Duration waited = Duration.ofNanos(Math.max(0, waitedNanos));
         if (from != null) return client.store.yield(resource.name(), from.owner, id, lease, waited);
+        // SET NX reports "busy" also to the holder itself, which would wait until its own lease has expired.
+        if (client.isPlain && mayHold)
+            return client.store
+                    .renew(resource.name(), id, lease)
+                    .thenCompose(held -> held
+                            ? CompletableFuture.completedFuture(PlainLeaseStore.GRANTED)
+                            : client.store.acquire(resource.name(), id, lease, waited));
         return queue && !waited.isZero()
                 ? client.store.acquire(resource.name(), id, lease, waited)
                 : client.store.acquire(resource.name(), id, lease, queue);
@@ -281,6 +292,7 @@ final class AcquireAttempt {
             @Nullable Throwable failure,
             List<Runnable> actions) {
         inFlight = null;
+        if (reply == null || reply instanceof Reply.Granted) mayHold = true;
         if (reply != null) {
             if (staleOwners.isEmpty()) client.claims.replied(sent.nanos(), client.time.nanos());
             staleOwners = List.of();

@@ -91,9 +91,11 @@ final class Hold {
         this.fencingToken = storeLease.fencingToken();
     }
 
-    /** The fencing token; empty for permits, which have no order. */
+    /** The fencing token; empty for permits and plain locks, which have no order. */
     OptionalLong token() {
-        return storeLease.owner.mode().kind() == Kind.SEMAPHORE ? OptionalLong.empty() : OptionalLong.of(fencingToken);
+        return storeLease.owner.mode().kind() == Kind.SEMAPHORE || resource.client().isPlain
+                ? OptionalLong.empty()
+                : OptionalLong.of(fencingToken);
     }
 
     /** Whether nobody has notified the listener of the end yet; the caller has to do it then. */

@@ -190,6 +190,30 @@ public abstract class LeaseHandle implements Lease {
         }
     }
 
+    /** The lease of a plain lock. It is no {@link LockLease}, so that nobody can take a fencing token from it. */
+    static final class OfKey extends LeaseHandle implements EngineLease {
+
+        OfKey(Hold hold) {
+            super(hold);
+        }
+
+        @Override
+        public ReleaseOutcome releaseAfter(Duration rest) {
+            hold.resource.runUnderMutex(actions -> hold.storeLease.keepAfterRelease(rest));
+            return release();
+        }
+
+        @Override
+        public Optional<String> ownerDigest() {
+            return Optional.empty();
+        }
+
+        @Override
+        public String toString() {
+            return "Lease['" + name() + (isHeld() ? "', held]" : "', over]");
+        }
+    }
+
     /** The lease of one or more permits of a semaphore. */
     static final class OfPermits extends LeaseHandle implements PermitLease {
 

@@ -38,6 +38,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -123,12 +124,20 @@ public final class LockClient implements GrantListener {
 
     private volatile boolean closed;
 
+    /** Whether this is the client of the plain locks, which belongs to another client and has no subscription of its own. */
+    final boolean isPlain;
+
+    private final Supplier<LockClient> openPlain;
+    private final ReentrantLock openingPlain = new ReentrantLock();
+    private volatile @Nullable LockClient plain;
+
     /**
      * The parameters are those of {@code Locks.Builder}.
      *
      * @param application may be empty
      * @param clientId null for a random one
      * @param random draws the numbers that a copy of this process must not share
+     * @param isPlain whether the store is a view for {@linkplain LeaseStore#plainKeys() plain locks}
      */
     public LockClient(
             LeaseStore store,
@@ -140,8 +149,22 @@ public final class LockClient implements GrantListener {
             TimeSource time,
             String application,
             @Nullable String clientId,
-            LongSupplier random) {
+            LongSupplier random,
+            boolean isPlain) {
         this.store = store;
+        this.isPlain = isPlain;
+        openPlain = () -> new LockClient(
+                store.plainKeys(),
+                listener,
+                tracer,
+                patience,
+                tokenMemory,
+                callbacks,
+                time,
+                application,
+                clientId,
+                random,
+                true);
         this.listeners = listener == null ? null : new Listeners<>(LockListener.class, List.of(listener));
         this.tracer = tracer;
         this.patience = patience;
@@ -161,10 +184,34 @@ public final class LockClient implements GrantListener {
             releases.send();
         });
         InspectionResponder responder = new InspectionResponder(this, application);
-        occupancy = responder;
+        occupancy = visitor -> {
+            responder.visit(visitor);
+            withPlain(second -> second.occupancy.visit(visitor));
+        };
         inquiries = new ClientQueries(responder);
-        subscription = store.subscribe(id, this);
+        subscription = isPlain ? () -> {} : store.subscribe(id, this);
         threads = CallbackExecutors.keep(time);
+    }
+
+    /** The client of the plain locks. It is opened on first use, without I/O, and is closed with this client. */
+    public LockClient plain() {
+        LockClient known = plain;
+        if (known != null) return known;
+        openingPlain.lock();
+        try {
+            known = plain;
+            if (known == null) plain = known = openPlain.get();
+        } finally {
+            openingPlain.unlock();
+        }
+        // Either close() finds it, or this check sees that the client is closed.
+        if (closed) known.close();
+        return known;
+    }
+
+    private void withPlain(Consumer<LockClient> action) {
+        LockClient second = plain;
+        if (second != null) action.accept(second);
     }
 
     // ---- callers
@@ -362,6 +409,7 @@ public final class LockClient implements GrantListener {
         boolean newIds = store.replacesOwners() && Gaps.mayBeCopy();
         resources.values().forEach(resource -> resource.resumed(newIds));
         renewals.send();
+        withPlain(LockClient::resumed);
     }
 
     /** The resource that a message to this owner is for. */
@@ -430,6 +478,7 @@ public final class LockClient implements GrantListener {
         closed = true;
         CompletableFuture<?> left = closeResources();
         TimerQueue.Timer patienceTimer = timers.at(time.nanos() + patience.toNanos(), () -> left.complete(null));
+        withPlain(LockClient::close);
         Blocking.join(left.handle((done, failure) -> done));
         timers.cancel(patienceTimer);
         subscription.close();

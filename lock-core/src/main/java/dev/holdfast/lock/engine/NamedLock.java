@@ -94,6 +94,12 @@ public final class NamedLock implements DistributedLock {
     }
 
     @Override
+    public Optional<LockLease> currentLease() {
+        ReentrantHold mine = holds.get(subject);
+        return mine != null && mine.isPresent() && mine.lease.isHeld() ? Optional.of(mine.lease) : Optional.empty();
+    }
+
+    @Override
     public String toString() {
         return "DistributedLock[" + subject + ", " + options + ']';
     }

@@ -53,6 +53,16 @@ public interface Inspector {
     CompletionStage<Inspection> inspectAsync(Kind kind, String name);
 
     /**
+     * {@return whether anybody holds the name} Takes one round trip: unlike {@link #inspect(Subject)} it does not query the
+     * holder's client, so a paused holder does not delay it. A retained lock counts as held, and so does one within its minimum hold.
+     *
+     * @param subject what to look at
+     */
+    default boolean isHeld(Subject subject) {
+        return !holders(subject).isEmpty();
+    }
+
+    /**
      * {@return who holds the name} As {@link #inspect(Kind, String)}, but waiting callers are neither listed nor asked.
      *
      * @param kind what the name stands for

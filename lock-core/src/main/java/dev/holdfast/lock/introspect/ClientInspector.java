@@ -53,6 +53,12 @@ final class ClientInspector implements Inspector {
     }
 
     @Override
+    public boolean isHeld(Subject subject) {
+        Subject checked = subject(Check.notNull("subject", subject).kind(), subject.name());
+        return !Futures.join(standing(checked)).holders().isEmpty();
+    }
+
+    @Override
     public List<Holder> holders(Kind kind, String name) {
         return Futures.join(holdersAsync(kind, name));
     }

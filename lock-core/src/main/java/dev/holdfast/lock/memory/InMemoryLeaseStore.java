@@ -59,6 +59,9 @@ public final class InMemoryLeaseStore implements LeaseStore {
 
     private final MemberPlaces memberPlaces = new MemberPlaces();
 
+    /** The store of the plain locks; null in that store itself. */
+    private final @Nullable InMemoryLeaseStore plain;
+
     /** Creates a store that uses the system clock. */
     public InMemoryLeaseStore() {
         this(TimeSource.system());
@@ -70,16 +73,19 @@ public final class InMemoryLeaseStore implements LeaseStore {
      * @param clock another one in tests
      */
     public InMemoryLeaseStore(TimeSource clock) {
-        this.clock = Check.notNull("clock", clock);
-        this.listens = client -> state.listener(client) != null;
-        this.createdAt = clock.nanos();
+        this(clock, null, true);
     }
 
     /** Creates a store that asks {@code listens} whether somebody listens for a client, and sends messages all the same. */
     InMemoryLeaseStore(TimeSource clock, Predicate<String> listens) {
+        this(clock, listens, true);
+    }
+
+    private InMemoryLeaseStore(TimeSource clock, @Nullable Predicate<String> listens, boolean hasPlain) {
         this.clock = Check.notNull("clock", clock);
-        this.listens = listens;
+        this.listens = listens != null ? listens : client -> state.listener(client) != null;
         this.createdAt = clock.nanos();
+        this.plain = hasPlain ? new InMemoryLeaseStore(clock, listens, false) : null;
     }
 
     /**
@@ -202,6 +208,11 @@ public final class InMemoryLeaseStore implements LeaseStore {
     }
 
     @Override
+    public LeaseStore plainKeys() {
+        return new InMemoryPlainStore(plain == null ? this : plain);
+    }
+
+    @Override
     public CompletionStage<Void> resize(String name, int size) {
         return atomically(name, Kind.SEMAPHORE, transaction -> transaction.resize(size))
                 .thenApply(done -> null);
@@ -220,6 +231,7 @@ public final class InMemoryLeaseStore implements LeaseStore {
     @Override
     public void close() {
         state.close(records::clear);
+        if (plain != null) plain.close();
     }
 
     /**
@@ -227,7 +239,7 @@ public final class InMemoryLeaseStore implements LeaseStore {
      * removes them.
      */
     public int size() {
-        return state.count(records::size);
+        return state.count(records::size) + (plain == null ? 0 : plain.size());
     }
 
     @Override

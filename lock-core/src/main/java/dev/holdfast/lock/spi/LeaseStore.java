@@ -370,6 +370,19 @@ public interface LeaseStore extends AutoCloseable {
      */
     Subscription subscribe(String client, GrantListener listener);
 
+    /**
+     * A view of this store for {@linkplain dev.holdfast.lock.PlainLock plain locks}, whose names are keys that other programs may
+     * lock too. It acquires, renews, yields and releases locks, but has no queue, grant numbers, notifications or inspector.
+     * Like {@code SET NX}, its {@code acquire} may report "busy" to the holder itself. It is closed with this store. No I/O.
+     *
+     * @return the view
+     * @throws UnsupportedOperationException if the store has no plain locks, as a quorum
+     */
+    default LeaseStore plainKeys() {
+        throw new UnsupportedOperationException(
+                "this store has no plain locks: they need a single server, Sentinel, a cluster or the store in memory");
+    }
+
     /** {@return the inspection interface of this store} No I/O. */
     LeaseInspector inspector();
 

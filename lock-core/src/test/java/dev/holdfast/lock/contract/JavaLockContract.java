@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.holdfast.lock.DistributedLock;
 import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LockLease;
 import java.util.List;
@@ -38,6 +39,29 @@ public abstract class JavaLockContract extends Contract {
         lock.unlock();
         assertThat(isFree()).isTrue();
         assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
+    }
+
+    @Test
+    void theCurrentLeaseIsThatOfTheThreadWhileItHolds() throws Exception {
+        Peer peer = peer();
+        DistributedLock lock = peer.lock(name, renewed());
+        assertThat(lock.currentLease()).isEmpty();
+        lock.asJavaLock().lock();
+        LockLease lease = lock.currentLease().orElseThrow();
+        int calls = peer.wire().calls().size();
+        lock.asJavaLock().lock();
+        assertThat(peer.lock(name, manual()).currentLease()).containsSame(lease);
+        assertThat(call(lock::currentLease).get()).isEmpty();
+        lock.asJavaLock().unlock();
+        assertThat(lock.currentLease()).containsSame(lease);
+        assertThat(peer.wire().calls()).hasSize(calls);
+        lock.asJavaLock().unlock();
+        assertThat(lock.currentLease()).isEmpty();
+
+        lock.asJavaLock().lock();
+        assertThat(lock.currentLease().orElseThrow().fencingToken()).isGreaterThan(lease.fencingToken());
+        peer.locks().close();
+        assertThat(lock.currentLease()).isEmpty();
     }
 
     @Test

@@ -65,12 +65,14 @@ public final class RedisLeaseStore implements LeaseStore {
     private final SeenSizes seenSizes = new SeenSizes();
     private final AtomicLong numbersNotKept = new AtomicLong();
     private final Outbox outbox;
+    private final ScriptRunner runner;
     private final boolean owning;
     private volatile boolean closed;
 
     private RedisLeaseStore(RedisTransport transport, boolean owning) {
         this.transport = Check.notNull("transport", transport);
         this.outbox = new Outbox(transport, TimeSource.system());
+        this.runner = new ScriptRunner(transport);
         this.owning = owning;
     }
 
@@ -158,11 +160,15 @@ public final class RedisLeaseStore implements LeaseStore {
     @Override
     public CompletionStage<Optional<Copies>> secure(
             String name, OwnerId owner, Duration lease, Copies wanted, Duration timeout) {
-        if (closed) return CompletableFuture.failedFuture(closed());
         KeyLayout layout = KeyLayout.of(owner.mode().kind());
-        List<String> args = List.of(owner.text(), millis(lease));
-        return new ScriptRunner(transport)
-                .runThenWait(layout.renew, layout.heldKeys(name), args, wanted, timeout)
+        return renewThenWait(
+                layout.renew, layout.heldKeys(name), List.of(owner.text(), millis(lease)), wanted, timeout);
+    }
+
+    CompletionStage<Optional<Copies>> renewThenWait(
+            Script renew, List<String> keys, List<String> args, Copies wanted, Duration timeout) {
+        if (closed) return CompletableFuture.failedFuture(closed());
+        return runner.runThenWait(renew, keys, args, wanted, timeout)
                 .thenApply(waited -> isYes(waited.answer()) ? Optional.of(waited.reached()) : Optional.empty());
     }
 
@@ -289,6 +295,11 @@ public final class RedisLeaseStore implements LeaseStore {
     }
 
     @Override
+    public LeaseStore plainKeys() {
+        return new RedisPlainStore(this);
+    }
+
+    @Override
     public LeaseInspector inspector() {
         return new RedisInspector(this);
     }
@@ -341,6 +352,11 @@ public final class RedisLeaseStore implements LeaseStore {
 
     CompletionStage<List<String>> run(Script script, List<String> keys, List<String> args) {
         return closed ? CompletableFuture.failedFuture(closed()) : outbox.run(script, keys, args);
+    }
+
+    /** As {@link #run}, for a script that never shares a command. */
+    CompletionStage<List<String>> runAlone(Script script, List<String> keys, List<String> args) {
+        return closed ? CompletableFuture.failedFuture(closed()) : runner.run(script, keys, args);
     }
 
     /** The servers behind this store, each of which has a part of the data. */

@@ -27,7 +27,7 @@
 -- The lock is free. The number is drawn first: where that fails (no memory, no permission), nobody holds the lock.
 if redis.call('EXISTS', KEYS[1], KEYS[3]) == 0 then
   local grant = mint()
-  redis.call('SET', KEYS[1], ARGV[1], 'PX', ARGV[2])
+  assert(redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', ARGV[2]))
   return '1 ' .. grant .. ' ' .. ARGV[4]
 end
 
@@ -60,7 +60,7 @@ if not holder then
   end
   if not head and redis.call('EXISTS', KEYS[3]) == 0 then
     grant = grant or mint()
-    redis.call('SET', KEYS[1], owner, 'PX', lease)
+    assert(redis.call('SET', KEYS[1], owner, 'NX', 'PX', lease))
     return {1, grant, ARGV[4]}
   end
 end

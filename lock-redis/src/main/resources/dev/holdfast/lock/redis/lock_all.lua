@@ -41,7 +41,7 @@ for i, owner in ipairs(owners) do
     redis.call('PEXPIRE', KEYS[at + 1], ARGV[2])
   else
     grants[i] = mint(at)
-    redis.call('SET', KEYS[at + 1], owner, 'PX', ARGV[2])
+    assert(redis.call('SET', KEYS[at + 1], owner, 'NX', 'PX', ARGV[2]))
   end
 end
 return {1, table.concat(grants, ' '), ARGV[3]}

@@ -43,7 +43,7 @@ local function step(at, owner, lease, queue)
     end
   elseif call('EXISTS', lock, KEYS[at + 3]) == 0 then
     answer = '1 ' .. mint(at)
-    call('SET', lock, owner, 'PX', lease)
+    assert(call('SET', lock, owner, 'NX', 'PX', lease))
   end
   return answer or in_full(at, owner, lease, queue)
 end

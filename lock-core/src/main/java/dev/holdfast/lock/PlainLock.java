@@ -1,0 +1,97 @@
+package dev.holdfast.lock;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The classic Redis lock, on a key that the application names: {@code SET key <random> NX PX ms} acquires it, and scripts
+ * that compare the value extend and delete it. So it excludes, and is excluded by, every program that locks the same key
+ * in that way, such as redis-py, node-redlock, ShedLock, Spring Integration or a hand-made lock.
+ *
+ * <pre>{@code
+ * try (Lease lease = locks.plainLock("lock:order:42").acquire()) {
+ *     ship(order);
+ * }
+ * }</pre>
+ *
+ * <p>Its {@link Lease} is renewed by the watchdog and reports its loss like any other. Unlike a {@link DistributedLock}:
+ *
+ * <ul>
+ *   <li><b>It has no fencing token</b>, so nothing stops a holder that was paused beyond the end of its lease.
+ *   <li><b>It is not fair.</b> Of the callers that wait in one JVM, one polls, with a jittered backoff of up to 100 ms.
+ *       They pass the lock on among themselves for up to 12 ms, and then leave it free for a few milliseconds.
+ *   <li>The {@linkplain Locks#inspector() inspector} does not see it, and it leaves no key behind.
+ * </ul>
+ *
+ * <p>It is not reentrant. Instances are immutable, cheap and thread-safe. Errors are those of a {@link DistributedLock}.
+ */
+public interface PlainLock {
+
+    /** {@return the Redis key, exactly as given} */
+    String key();
+
+    /** {@return the options of the leases acquired through this object} */
+    LeaseOptions options();
+
+    /**
+     * {@return the same lock, with other options for the leases acquired through the returned object}
+     *
+     * @param options the new options
+     * @throws IllegalArgumentException if the options have a retention: other programs could not ask for the lock
+     */
+    PlainLock withOptions(LeaseOptions options);
+
+    /**
+     * Acquires the lock. Blocks for as long as others hold it.
+     *
+     * @return the lease; close it to release the lock
+     * @throws InterruptedException if the thread is interrupted; the lock is then not held
+     */
+    Lease acquire() throws InterruptedException;
+
+    /**
+     * As {@link #acquire()}, but goes on waiting when the thread is interrupted. The interrupt flag is set again on return.
+     *
+     * @return the lease; close it to release the lock
+     */
+    Lease acquireUninterruptibly();
+
+    /**
+     * Acquires the lock if it is free, without waiting for its holder.
+     *
+     * @return the lease; empty if somebody else holds the lock, or another caller of this client waits for it
+     */
+    Optional<Lease> tryAcquire();
+
+    /**
+     * Acquires the lock, and waits for it no longer than {@code wait}. A slow first reply can make the call last longer.
+     *
+     * @param wait at most 365 days; zero or less to try once
+     * @return the lease; empty if the lock was held at each try
+     * @throws InterruptedException if the thread is interrupted; the lock is then not held
+     */
+    Optional<Lease> tryAcquire(Duration wait) throws InterruptedException;
+
+    /**
+     * As {@link #acquire()}, without blocking. Callbacks and cancellation are as for {@link DistributedLock#acquireAsync()}.
+     *
+     * @return a stage that completes with what {@code acquire} returns
+     */
+    CompletionStage<Lease> acquireAsync();
+
+    /**
+     * As {@link #tryAcquire()}, without blocking; see {@link #acquireAsync()}.
+     *
+     * @return a stage that completes with what {@code tryAcquire} returns
+     */
+    CompletionStage<Optional<Lease>> tryAcquireAsync();
+
+    /**
+     * As {@link #tryAcquire(Duration)}, without blocking; see {@link #acquireAsync()}.
+     *
+     * @param wait as for {@code tryAcquire}
+     * @return a stage that completes with what {@code tryAcquire} returns
+     */
+    CompletionStage<Optional<Lease>> tryAcquireAsync(Duration wait);
+}
