@@ -1,34 +1,64 @@
 package dev.holdfast.spring.adapter;
 
 import dev.holdfast.Holdfast;
-import dev.holdfast.lock.DistributedLock;
 import dev.holdfast.lock.LeaseOptions;
+import dev.holdfast.lock.spi.Check;
 import java.time.Duration;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * ShedLock's locks, kept by Holdfast: declare it in place of ShedLock's {@code RedisLockProvider}, and every {@code
  * @SchedulerLock} stays as it is.
  *
  * <p>The times mean what they mean there, with one difference: a node that crashes frees its job after 30 s, not only
- * after {@code lockAtMostFor}. Nodes that still use the other provider do not see these locks, so replace it on all at
- * once.
+ * after {@code lockAtMostFor}.
+ *
+ * <p>With an {@code environment} the provider takes {@linkplain dev.holdfast.lock.PlainLock plain locks} on ShedLock's own
+ * keys. So it keeps ShedLock's scope, and can replace {@code RedisLockProvider} node by node.
  */
 public final class HoldfastLockProvider implements ExtensibleLockProvider {
 
     private final Holdfast holdfast;
 
+    /** What precedes a job's name in ShedLock's key; null for default locks, which have the job's name. */
+    private final @Nullable String prefix;
+
     /**
-     * Creates a provider over a client, which stays open.
+     * Creates a provider that takes the default lock of each job's name. All applications in the client's namespace share
+     * these names. Neither {@code RedisLockProvider} nor a provider with an environment sees these locks.
      *
-     * @param holdfast the client
+     * @param holdfast the client, which stays open
      */
     public HoldfastLockProvider(Holdfast holdfast) {
         this.holdfast = holdfast;
+        this.prefix = null;
+    }
+
+    /**
+     * Creates a provider that locks the keys {@code job-lock:ENVIRONMENT:NAME}, as {@code RedisLockProvider} does.
+     *
+     * @param holdfast the client, which stays open
+     * @param environment as given to ShedLock; {@code "default"} if it was given none
+     */
+    public HoldfastLockProvider(Holdfast holdfast, String environment) {
+        this(holdfast, environment, "job-lock");
+    }
+
+    /**
+     * Creates a provider that locks the keys {@code KEY_PREFIX:ENVIRONMENT:NAME}, as {@code RedisLockProvider} does.
+     *
+     * @param holdfast the client, which stays open
+     * @param environment as given to ShedLock
+     * @param keyPrefix as given to ShedLock
+     */
+    public HoldfastLockProvider(Holdfast holdfast, String environment, String keyPrefix) {
+        this.holdfast = holdfast;
+        this.prefix = Check.notNull("keyPrefix", keyPrefix) + ':' + Check.notNull("environment", environment) + ':';
     }
 
     @Override
@@ -37,11 +67,9 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
         LeaseOptions options = atLeast.isZero()
                 ? LeaseOptions.defaults()
                 : LeaseOptions.defaults().withMinimumHold(atLeast);
-        return LimitedLease.acquire(
-                        holdfast.lock(configuration.getName()),
-                        options,
-                        configuration.getLockAtMostFor(),
-                        DistributedLock::tryAcquire)
+        String name = prefix == null ? configuration.getName() : prefix + configuration.getName();
+        AdaptedLock lock = new AdaptedLock(holdfast, name, prefix != null, options);
+        return LimitedLease.acquire(lock, configuration.getLockAtMostFor(), AdaptedLock::tryAcquire)
                 .map(lease -> new Held(configuration, lease));
     }
 

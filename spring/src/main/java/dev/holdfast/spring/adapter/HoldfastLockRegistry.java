@@ -1,9 +1,8 @@
 package dev.holdfast.spring.adapter;
 
 import dev.holdfast.Holdfast;
-import dev.holdfast.lock.DistributedLock;
+import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseOptions;
-import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.spi.Check;
 import java.time.Duration;
@@ -22,8 +21,7 @@ import org.springframework.integration.support.locks.RenewableLockRegistry;
  *
  * <p>The locks belong to threads and are reentrant, and nested calls cost no round trip. A lock without a time to live
  * is renewed while it is held, without a task scheduler; one with a time to live ends after it, unless {@link
- * #renewLock} moves the end. Processes that still use the other registry do not see these locks, so replace it in all
- * at once.
+ * #renewLock} moves the end. Use {@link #onPlainKeys} to replace {@code RedisLockRegistry} instance by instance.
  *
  * <p>{@code unlock()} throws {@link IllegalStateException} if the thread does not hold the lock, and {@link
  * ConcurrentModificationException} if the lock had expired. Conditions are not supported.
@@ -37,26 +35,46 @@ public final class HoldfastLockRegistry
 
     private final Holdfast holdfast;
     private final String registryKey;
+    private final boolean plain;
 
     /** What each thread holds, by the name of the lock. */
     @SuppressWarnings("ThreadLocalUsage") // Two registries may be over two servers.
     private final ThreadLocal<@Nullable Map<String, ThreadHold>> holds = new ThreadLocal<>();
 
     /**
-     * Creates a registry over a client, which stays open.
+     * Creates a registry of default locks, which are fair and visible to the inspector. Neither {@code RedisLockRegistry} nor
+     * a registry {@linkplain #onPlainKeys on plain keys} sees these locks.
      *
-     * @param holdfast the client
+     * @param holdfast the client, which stays open
      * @param registryKey what the names of its locks begin with, before a colon
      */
     public HoldfastLockRegistry(Holdfast holdfast, String registryKey) {
+        this(holdfast, registryKey, false);
+    }
+
+    private HoldfastLockRegistry(Holdfast holdfast, String registryKey, boolean plain) {
         this.holdfast = holdfast;
         this.registryKey = registryKey;
+        this.plain = plain;
+    }
+
+    /**
+     * {@return a registry of {@linkplain dev.holdfast.lock.PlainLock plain locks} on the keys of {@code RedisLockRegistry},
+     * {@code REGISTRY_KEY:KEY}} The two registries exclude each other. This one publishes no unlock notification, so the
+     * other should use its default, {@code SPIN_LOCK}: with {@code PUB_SUB_LOCK} its waiters sleep until their timeout.
+     *
+     * @param holdfast the client, which stays open
+     * @param registryKey as given to {@code RedisLockRegistry}
+     */
+    public static HoldfastLockRegistry onPlainKeys(Holdfast holdfast, String registryKey) {
+        return new HoldfastLockRegistry(holdfast, Check.notNull("registryKey", registryKey), true);
     }
 
     /**
      * The lock of this key: of the text that its {@code toString()} returns, however long it is.
      *
-     * @throws IllegalArgumentException if the key has no text of its own, as an object without {@code toString()}
+     * @throws IllegalArgumentException if the key has no text of its own, as an object without {@code toString()};
+     *     or on plain keys, if the whole key has a control character or more than 512 bytes
      */
     @Override
     public org.springframework.integration.support.locks.DistributedLock obtain(Object lockKey) {
@@ -69,7 +87,8 @@ public final class HoldfastLockRegistry
                 && text.equals(lockKey.getClass().getName() + '@' + Integer.toHexString(lockKey.hashCode())))
             throw new IllegalArgumentException("a lock needs a key with a text of its own, and that of a "
                     + lockKey.getClass().getSimpleName() + " differs from object to object: " + text);
-        return LockNames.of(registryKey + ':' + text);
+        // The digest of a long key would not exclude the other registry, which locks the key itself.
+        return plain ? Check.name("lockKey", registryKey + ':' + text) : LockNames.of(registryKey + ':' + text);
     }
 
     /** Does nothing: nothing is kept for a lock that nobody uses. */
@@ -117,12 +136,12 @@ public final class HoldfastLockRegistry
     /** What one thread holds, and how often it has entered. */
     private static final class ThreadHold {
 
-        private final LockLease lease;
+        private final Lease lease;
         private final @Nullable LimitedLease limit;
         private final Duration timeToLive;
         private int entries = 1;
 
-        ThreadHold(LockLease lease, @Nullable LimitedLease limit, Duration timeToLive) {
+        ThreadHold(Lease lease, @Nullable LimitedLease limit, Duration timeToLive) {
             this.lease = lease;
             this.limit = limit;
             this.timeToLive = timeToLive;
@@ -162,7 +181,7 @@ public final class HoldfastLockRegistry
 
         @Override
         public boolean tryLock() {
-            return enter(null, DistributedLock::tryAcquire);
+            return enter(null, AdaptedLock::tryAcquire);
         }
 
         @Override
@@ -203,13 +222,13 @@ public final class HoldfastLockRegistry
 
         private <X extends Exception> @Nullable ThreadHold acquire(
                 @Nullable Duration timeToLive, LimitedLease.Acquiring<X> acquiring) throws X {
-            DistributedLock lock = holdfast.lock(name);
+            AdaptedLock lock = new AdaptedLock(holdfast, name, plain, LeaseOptions.defaults());
             if (timeToLive == null)
                 return acquiring
                         .from(lock)
                         .map(lease -> new ThreadHold(lease, null, Duration.ZERO))
                         .orElse(null);
-            return LimitedLease.acquire(lock, LeaseOptions.defaults(), atMost(timeToLive), acquiring)
+            return LimitedLease.acquire(lock, atMost(timeToLive), acquiring)
                     .map(limit -> new ThreadHold(limit.lease(), limit, timeToLive))
                     .orElse(null);
         }

@@ -1,10 +1,9 @@
 package dev.holdfast.spring.adapter;
 
-import dev.holdfast.lock.DistributedLock;
+import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LeaseOptions.Renewal;
-import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.internal.EngineLease;
 import dev.holdfast.lock.spi.Subscription;
@@ -30,7 +29,7 @@ final class LimitedLease {
 
     private static final TimeSource TIME = TimeSource.system();
 
-    private final LockLease lease;
+    private final Lease lease;
     private final long duration;
 
     /** Guards the fields below. Nothing blocks while it is held. */
@@ -41,7 +40,7 @@ final class LimitedLease {
     private boolean ended;
     private Subscription timer = () -> {};
 
-    private LimitedLease(LockLease lease, long duration, long acquiredAt, Duration limit) {
+    private LimitedLease(Lease lease, long duration, long acquiredAt, Duration limit) {
         this.lease = lease;
         this.duration = duration;
         renewedAt = acquiredAt;
@@ -51,27 +50,27 @@ final class LimitedLease {
 
     /** How a lock is acquired: with or without waiting. */
     interface Acquiring<X extends Exception> {
-        Optional<LockLease> from(DistributedLock lock) throws X;
+        Optional<Lease> from(AdaptedLock lock) throws X;
     }
 
     /**
      * Acquires the lock for a limited time.
      *
-     * @param options whose duration and renewal are replaced
+     * @param lock the duration and the renewal of its options are replaced
      * @param limit longer than zero, at most 365 days
      */
     static <X extends Exception> Optional<LimitedLease> acquire(
-            DistributedLock lock, LeaseOptions options, Duration limit, Acquiring<X> acquiring) throws X {
+            AdaptedLock lock, Duration limit, Acquiring<X> acquiring) throws X {
         Duration duration = limit.compareTo(LONGEST) > 0 ? LONGEST : limit;
         if (duration.compareTo(SHORTEST) < 0) duration = SHORTEST;
-        LeaseOptions limited = options.withRenewal(Renewal.MANUAL).withDuration(duration);
+        LeaseOptions limited = lock.options().withRenewal(Renewal.MANUAL).withDuration(duration);
         long nanos = duration.toNanos();
         return acquiring
                 .from(lock.withOptions(limited))
                 .map(lease -> new LimitedLease(lease, nanos, TIME.nanos(), limit));
     }
 
-    LockLease lease() {
+    Lease lease() {
         return lease;
     }
 
