@@ -9,6 +9,7 @@ import dev.holdfast.lock.DistributedSemaphore;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
+import dev.holdfast.lock.PlainLock;
 import dev.holdfast.lock.micrometer.LockMeters;
 import dev.holdfast.lock.redis.RedisLeaseStore;
 import dev.holdfast.redis.jedis.JedisTransport;
@@ -66,6 +67,26 @@ record HoldfastLibrary(Holdfast holdfast, LeaseOptions options, Runnable disconn
     static Library retaining(String uri) {
         LeaseOptions retained = LeaseOptions.defaults().withRetention(Duration.ofSeconds(5));
         return new HoldfastLibrary(builder(uri).connect(), retained, () -> {});
+    }
+
+    /** The classic lock, on keys as they are given. */
+    static Library plain(String uri) {
+        Holdfast holdfast = builder(uri).connect();
+        return new SingleUse(Use.LOCK, key -> gate(holdfast.plainLock(key)), holdfast::close);
+    }
+
+    private static Gate gate(PlainLock lock) {
+        return new Gate() {
+            @Override
+            public Held acquire() throws InterruptedException {
+                return lock.acquire()::close;
+            }
+
+            @Override
+            public Optional<Held> tryAcquire() {
+                return lock.tryAcquire().map(lease -> lease::close);
+            }
+        };
     }
 
     /** With meters in an in-memory registry, for the locks and optionally for the transport too. */

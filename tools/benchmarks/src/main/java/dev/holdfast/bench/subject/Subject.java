@@ -28,6 +28,7 @@ public enum Subject {
     HOLDFAST_PROVIDER("Holdfast as ShedLock's provider", uri -> SpringLocks.holdfastProvider(uri)),
     HOLDFAST_QUORUM("Holdfast, a quorum", uri -> HoldfastLibrary.quorum()),
     HOLDFAST_RETAINING("Holdfast, locks retained", uri -> HoldfastLibrary.retaining(uri)),
+    HOLDFAST_PLAIN("Holdfast, plain lock", uri -> HoldfastLibrary.plain(uri)),
     /** Rate limiters only. */
     BUCKET4J("Bucket4j", uri -> SingleUse.bucket4j(uri));
 

@@ -52,7 +52,7 @@ public final class Works {
 
     /** The works whose results depend on the latency to the server; of similar ones only some. */
     private static final String DELAYED =
-            "uncontended-.*|one-lock-(16|1000)|try-.*|jvms-(1-0|1-1|4-1)ms|semaphore|read|read-write"
+            "uncontended-.*|plain-.*|one-lock-(16|1000)|try-.*|jvms-(1-0|1-1|4-1)ms|semaphore|read|read-write"
                     + "|increment-(1|64|async)";
 
     private Works() {}
@@ -192,6 +192,9 @@ public final class Works {
                         .expect(
                                 ratio(HOLDFAST_QUORUM, HOLDFAST, P50).atMost(2.5),
                                 ratio(HOLDFAST_QUORUM, HOLDFAST, P99)),
+                plain("own-1", "lock and unlock, 1 thread", ownLocks(1)),
+                plain("own-16", "lock and unlock, 16 threads with separate locks", ownLocks(16)),
+                plain("try", "try-lock that fails, held by another client", LockTrials::tryOther),
                 Work.of("registry-own", "Spring's LockRegistry, each thread its own locks, 1 thread")
                         .by(ownLocks(1), SPRING, HOLDFAST_REGISTRY)
                         .expect(ratio(HOLDFAST_REGISTRY, SPRING, THROUGHPUT).atLeast(1)),
@@ -217,6 +220,16 @@ public final class Works {
                         "Lock and unlock, each thread with separate locks, " + threads(threads))
                 .by(ownLocks(threads), LOCKS)
                 .expect(beside(LETTUCE).atLeast(0.9), beside(REDISSON), beside(SPRING))
+                .plan(RoundPlan::finer);
+    }
+
+    private static Work plain(String id, String title, Trial.Opening opening) {
+        return Work.of("plain-" + id, "Plain lock: " + title)
+                .by(opening, LETTUCE, SHEDLOCK, HOLDFAST_PLAIN)
+                .expect(
+                        ratio(HOLDFAST_PLAIN, LETTUCE, THROUGHPUT).atLeast(0.95),
+                        ratio(HOLDFAST_PLAIN, SHEDLOCK, THROUGHPUT).atLeast(1),
+                        ratio(HOLDFAST_PLAIN, SHEDLOCK, SERVER_CPU))
                 .plan(RoundPlan::finer);
     }
 

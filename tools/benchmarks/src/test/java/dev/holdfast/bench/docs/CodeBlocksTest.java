@@ -92,6 +92,8 @@ final class CodeBlocksTest {
                 MeterRegistry registry;
                 ObservationRegistry observations;
                 Executor executor;
+                RedissonClient redisson;
+                Runnable work;
                 void block() throws Exception {
             %s
                 }

@@ -38,6 +38,9 @@ final class FromRedisson implements AutoCloseable {
     private final RLock theirs;
     private final DistributedLock ours;
 
+    /** How often either library has let {@link #send} or {@link #sell} run. */
+    int done;
+
     FromRedisson(String uri) {
         Config config = new Config();
         config.useSingleServer().setAddress(uri).setConnectionMinimumIdleSize(1);
@@ -48,6 +51,14 @@ final class FromRedisson implements AutoCloseable {
     }
 
     private static void work() {}
+
+    private void send() {
+        done++;
+    }
+
+    private void sell() {
+        done++;
+    }
 
     private static void write(long token) {
         work();
@@ -90,10 +101,6 @@ final class FromRedisson implements AutoCloseable {
         // to
         lease = ours.withOptions(options.withDuration(Duration.ofSeconds(10))).acquire();
         // from
-        theirs.isHeldByCurrentThread();
-        // to
-        lease.isHeld();
-        // from
         theirs.remainTimeToLive();
         // to
         lease.remaining();
@@ -101,6 +108,28 @@ final class FromRedisson implements AutoCloseable {
         theirs.unlock();
         // to
         lease.release();
+    }
+
+    void a3WaitAndLeaseTime() throws InterruptedException {
+        LeaseOptions options = LeaseOptions.defaults().withRenewal(Renewal.MANUAL);
+        // from
+        if (theirs.tryLock(3, 10, TimeUnit.SECONDS)) work();
+        // to
+        if (ours.withOptions(options.withDuration(Duration.ofSeconds(10)))
+                .asJavaLock()
+                .tryLock(3, TimeUnit.SECONDS)) work();
+        // from
+        if (theirs.isHeldByCurrentThread()) theirs.unlock();
+        // to
+        if (ours.currentLease().isPresent()) ours.asJavaLock().unlock();
+    }
+
+    void a3Once() throws InterruptedException {
+        LeaseOptions hour = LeaseOptions.defaults().withMinimumHold(Duration.ofHours(1));
+        // from
+        if (redisson.getLock("sent").tryLock(0, 1, TimeUnit.HOURS)) send();
+        // to
+        if (holdfast.lock("sent", hour).tryAcquire().map(LockLease::release).isPresent()) send();
     }
 
     void a4Async() {
@@ -111,7 +140,7 @@ final class FromRedisson implements AutoCloseable {
         // from
         theirs.isLocked();
         // to
-        holdfast.inspector().inspect(Subject.lock("stock")).isHeld();
+        holdfast.inspector().isHeld(Subject.lock("stock"));
         // from
         theirs.forceUnlock();
         // to
@@ -177,6 +206,18 @@ final class FromRedisson implements AutoCloseable {
         gateway.resize(12);
     }
 
+    void b2Stock() {
+        RSemaphore stock = redisson.getSemaphore("seats");
+        // from
+        stock.trySetPermits(5);
+        // to
+        holdfast.counter("seats").initialize(5);
+        // from
+        if (stock.tryAcquire()) sell();
+        // to
+        if (holdfast.bounded("seats", 0, Long.MAX_VALUE).tryAdd(-1).isComplete()) sell();
+    }
+
     void b3Latch() throws InterruptedException {
         RCountDownLatch latch = redisson.getCountDownLatch("ready");
         DistributedLatch ready;
@@ -208,8 +249,12 @@ final class FromRedisson implements AutoCloseable {
     }
 
     void c2Counter() {
-        RAtomicLong views = redisson.getAtomicLong("views");
-        AtomicCounter counter = holdfast.counter("views");
+        RAtomicLong views;
+        AtomicCounter counter;
+        // from
+        views = redisson.getAtomicLong("views");
+        // to
+        counter = holdfast.plainCounter("views");
         // from
         views.incrementAndGet();
         // to

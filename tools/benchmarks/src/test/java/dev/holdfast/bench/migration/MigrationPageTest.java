@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,6 +34,7 @@ final class MigrationPageTest {
     private static final Pattern ROW = Pattern.compile("^\\| `(.*?)` \\| (?:`(.*?)`|-) \\|", Pattern.MULTILINE);
 
     private static final Map<Class<?>, String> SECTIONS = Map.of(
+            FromCommands.class, "From SET NX and INCR",
             FromRedisson.class, "From Redisson",
             FromSpringIntegration.class, "From Spring Integration",
             FromShedLock.class, "From ShedLock",
@@ -56,6 +58,7 @@ final class MigrationPageTest {
     @ParameterizedTest
     @ValueSource(
             classes = {
+                FromCommands.class,
                 FromRedisson.class,
                 FromSpringIntegration.class,
                 FromShedLock.class,
@@ -82,6 +85,7 @@ final class MigrationPageTest {
     @ParameterizedTest
     @ValueSource(
             classes = {
+                FromCommands.class,
                 FromRedisson.class,
                 FromSpringIntegration.class,
                 FromShedLock.class,
@@ -98,6 +102,13 @@ final class MigrationPageTest {
             assertThat(pairs).isNotEmpty();
             for (Method pair : pairs) pair.invoke(both);
         }
+    }
+
+    @Test
+    void thePageShowsHowToHoldBothLocksAsItIsTested() throws IOException {
+        String block = Files.readString(PAGE).split("```(java)?")[1];
+        Path test = SOURCES.resolve(RollingUpgradeTest.class.getName().replace('.', '/') + ".java");
+        assertThat(inOneLine(Files.readString(test))).contains(inOneLine(block));
     }
 
     private static String inOneLine(String code) {
