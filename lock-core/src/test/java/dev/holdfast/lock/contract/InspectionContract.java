@@ -320,6 +320,18 @@ public abstract class InspectionContract extends WatcherContract {
     }
 
     @Test
+    void whetherANameIsHeldIsKnownWithoutItsHolder() throws Exception {
+        Peer silent = peer();
+        LockLease lease = silent.take(name, renewed());
+        silent.wire().deaf(true);
+        Inspector inspector =
+                peer(builder -> builder.patience(Duration.ofDays(1))).locks().inspector();
+        assertThat(call(() -> inspector.isHeld(Subject.lock(name))).get()).isTrue();
+        lease.close();
+        fixture.eventually("it is free", () -> !inspector.isHeld(Subject.lock(name)));
+    }
+
+    @Test
     void malformedMessagesAreIgnored() {
         LockLease lease = peer().take(name, renewed());
         LeaseInspector store = fixture.store().inspector();
