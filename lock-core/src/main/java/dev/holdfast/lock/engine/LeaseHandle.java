@@ -204,6 +204,11 @@ public abstract class LeaseHandle implements Lease {
         }
 
         @Override
+        public void delayReleaseOnClose(CompletableFuture<?> stopped) {
+            hold.delayReleaseOnClose(stopped);
+        }
+
+        @Override
         public Optional<String> ownerDigest() {
             return Optional.empty();
         }

@@ -55,7 +55,7 @@ final class ClientInspector implements Inspector {
     @Override
     public boolean isHeld(Subject subject) {
         Subject checked = subject(Check.notNull("subject", subject).kind(), subject.name());
-        return !Futures.join(standing(checked)).holders().isEmpty();
+        return !Futures.join(standing(checked, false)).holders().isEmpty();
     }
 
     @Override
@@ -68,11 +68,14 @@ final class ClientInspector implements Inspector {
         return inspect(subject(kind, name), false).thenApply(Inspection::holders);
     }
 
-    private CompletionStage<Inspection> inspect(Subject subject, boolean withWaiters) {
-        CompletionStage<Standing> read = !withWaiters && self.store() instanceof HolderInspector store
+    private CompletionStage<Standing> standing(Subject subject, boolean withWaiters) {
+        return !withWaiters && self.store() instanceof HolderInspector store
                 ? self.ask(() -> store.inspectHolders(subject.kind(), subject.name()))
                 : standing(subject);
-        return read.thenCompose(standing -> {
+    }
+
+    private CompletionStage<Inspection> inspect(Subject subject, boolean withWaiters) {
+        return standing(subject, withWaiters).thenCompose(standing -> {
             Set<String> clients = new LinkedHashSet<>();
             standing.holders().forEach(each -> clients.add(each.owner().client()));
             if (withWaiters)
