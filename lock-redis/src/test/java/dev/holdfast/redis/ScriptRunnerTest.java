@@ -26,7 +26,7 @@ class ScriptRunnerTest {
     void theRequestNumberIsAddedAndRemoved() {
         transport.answer = args -> List.of("1", "text", args.get(args.size() - 1));
         assertThat(run("a")).isEqualTo(List.of("1", "text"));
-        assertThat(transport.sent).singleElement().asString().matches("evalsha a [0-9a-z]+");
+        assertThat(transport.sent).singleElement().asString().matches("evalsha a #\\S+");
     }
 
     @Test
