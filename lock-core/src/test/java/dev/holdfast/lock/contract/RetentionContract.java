@@ -60,7 +60,7 @@ public abstract class RetentionContract extends Contract {
         long token = lastOf(10_000, peer);
         LockLease other = await(peer().lock(name, renewed()).acquireAsync());
         assertThat(other.fencingToken()).isGreaterThan(token);
-        // One grant alone has tokens for 256 holds. A slow run needs some more, since retention ends in time.
+        // One grant alone has tokens for 256 holds. If more are reserved too late, the lock is acquired anew.
         assertThat(peer.wire().count(Verb.ACQUIRE) + peer.wire().count(Verb.YIELD))
                 .isLessThan(10_000 / 256);
     }
