@@ -229,7 +229,7 @@ public final class Works {
                 .expect(
                         ratio(HOLDFAST_PLAIN, LETTUCE, THROUGHPUT).atLeast(0.95),
                         ratio(HOLDFAST_PLAIN, SHEDLOCK, THROUGHPUT).atLeast(1),
-                        ratio(HOLDFAST_PLAIN, SHEDLOCK, SERVER_CPU))
+                        ratio(HOLDFAST_PLAIN, SHEDLOCK, SERVER_CPU).atMost(1))
                 .plan(RoundPlan::finer);
     }
 
