@@ -4,6 +4,7 @@ import dev.holdfast.examples.check.history.Fault;
 import dev.holdfast.examples.check.history.History;
 import dev.holdfast.examples.check.history.SetUp;
 import dev.holdfast.examples.check.judge.Check;
+import dev.holdfast.examples.check.judge.Comparison;
 import dev.holdfast.examples.check.judge.Judge;
 import dev.holdfast.examples.check.judge.Judge.Judgement;
 import dev.holdfast.examples.check.report.Page;
@@ -45,6 +46,9 @@ import picocli.CommandLine.Option;
             "Several JVMs take locks, write to something that checks fencing tokens, and count, while clients and servers are "
                     + "killed, stopped, cut off and given wrong clocks. Each writes down what it sees. Then a judge that believes "
                     + "neither clients nor servers compares the histories with docs/guarantees.md.",
+            "",
+            "A mild phase comes first: default options, and only pauses and silences of 50 ms to 5 s, slow links and "
+                    + "reconnects. A plain SET NX PX lock runs under the same faults, and Holdfast must survive what that survives.",
             "",
             "The same checks also run on locks that are broken on purpose, and have to notice. The report is a page to pass on; "
                     + "the histories beside it can be judged again, by --judge or by a program of yours: "
@@ -103,8 +107,15 @@ public final class CheckCommand extends DemoCommand {
     @Option(
             names = "--seconds",
             paramLabel = "N",
-            description = "duration of the run, 3 to 600 (default: ${DEFAULT-VALUE})")
+            description = "duration of the phase with severe faults, 3 to 600 (default: ${DEFAULT-VALUE})")
     int seconds = 60;
+
+    @Option(
+            names = "--mild-seconds",
+            paramLabel = "N",
+            description = "duration of the mild phase, up to 600; 0 skips it (default: half of --seconds, at least 8)")
+    @Nullable
+    Integer mildSeconds;
 
     @Option(
             names = "--seed",
@@ -117,7 +128,7 @@ public final class CheckCommand extends DemoCommand {
             paramLabel = "LIST",
             split = ",",
             description =
-                    "what to break: kill, pause, cut, partition (clients), crash, freeze, clock (servers), or none "
+                    "what to break: kill, pause, cut, partition, slow (clients), crash, freeze, clock (servers), or none "
                             + "(default: all that is possible)")
     List<String> faults = new ArrayList<>();
 
@@ -149,6 +160,7 @@ public final class CheckCommand extends DemoCommand {
         range("--workers", workers, 2, 16);
         range("--threads", threads, 1, 16);
         range("--seconds", seconds, 3, 600);
+        range("--mild-seconds", mildSeconds(), 0, 600);
         Settings settings = new Settings(
                 setUp(),
                 redis == null ? List.of() : List.of(redis),
@@ -159,15 +171,27 @@ public final class CheckCommand extends DemoCommand {
                 faults(),
                 twins(),
                 folder(),
-                command());
+                command(),
+                false);
         Summary.announce(out(), settings);
+        if (mildSeconds() > 0) {
+            run("mild faults", settings.mildPhase(mildSeconds()));
+        }
+        run("severe faults", settings);
+        return judge(settings.out());
+    }
+
+    private int mildSeconds() {
+        return mildSeconds != null ? mildSeconds : Math.max(8, seconds / 2);
+    }
+
+    private void run(String phase, Settings settings) throws DemoException, InterruptedException {
         try (Run run = Run.prepare(settings);
-                ProgressBar progress = bar("check", seconds)) {
-            run.execute(progress::stepTo);
+                ProgressBar progress = bar(phase, settings.seconds())) {
+            run.execute(second -> progress.stepTo(Math.min(second, settings.seconds())));
         } catch (IOException | UncheckedIOException failure) {
             throw new DemoException("the run broke off: " + failure.getMessage(), failure);
         }
-        return judge(settings.out());
     }
 
     private int judge(Path folder) throws DemoException {
@@ -177,6 +201,10 @@ public final class CheckCommand extends DemoCommand {
         try {
             History history = History.read(folder);
             Judgement judgement = Judge.judge(history);
+            Path mild = folder.resolve(History.MILD);
+            if (Files.isDirectory(mild)) {
+                judgement = judgement.with(Comparison.of(History.read(mild)));
+            }
             Path page = folder.resolve("report.html");
             Files.writeString(page, Page.of(history, judgement));
             Summary.print(out(), history, judgement, page);
@@ -270,6 +298,7 @@ public final class CheckCommand extends DemoCommand {
                     default -> "--" + setUp().name().toLowerCase(Locale.ROOT);
                 });
         words.add("--seed " + seed + " --seconds " + seconds + " --workers " + workers + " --threads " + threads);
+        words.add(mildSeconds == null ? "" : "--mild-seconds " + mildSeconds);
         words.add(faults.isEmpty() ? "" : "--faults " + String.join(",", faults));
         words.add(broken.isEmpty() ? "" : "--broken " + String.join(",", broken));
         return words.stream().filter(word -> !word.isEmpty()).collect(Collectors.joining(" "));

@@ -40,6 +40,7 @@ final class CheckCommandTest {
                 "--workers=1",
                 "--threads=17",
                 "--seconds=2",
+                "--mild-seconds=-1",
                 "--seed=x",
                 "--faults=rain",
                 "--broken=rain",
@@ -69,14 +70,24 @@ final class CheckCommandTest {
     @Test
     void aRunFindsWhatIsBrokenAndNothingElse() throws IOException {
         Path out = folder.resolve("run");
-        int code = run("--seconds=3", "--workers=2", "--faults=pause", "--broken=own-numbers", "--out=" + out);
+        int code = run(
+                "--seconds=3",
+                "--mild-seconds=4",
+                "--workers=2",
+                "--faults=pause",
+                "--broken=own-numbers",
+                "--out=" + out);
         assertThat(said.toString())
-                .contains("stood still", "late ones refused", "Everything that was checked held.")
+                .contains(
+                        "stood still",
+                        "late ones refused",
+                        "Holdfast survived what a plain lock survives.",
+                        "Everything that was checked held")
                 .doesNotContain("not found");
         assertThat(code).isZero();
         String page = Files.readString(out.resolve("report.html"));
         assertThat(page)
-                .contains("Everything that was checked held.")
+                .contains("Everything that was checked held", "SET NX PX</th>")
                 .doesNotContain("{{", "http:", "https:", "<script");
         assertThat(run("--judge=" + out)).as("judged again").isZero();
     }

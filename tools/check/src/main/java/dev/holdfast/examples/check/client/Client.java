@@ -8,6 +8,7 @@ import dev.holdfast.examples.check.history.History;
 import dev.holdfast.examples.check.history.Recorder;
 import dev.holdfast.examples.check.history.What;
 import dev.holdfast.examples.check.judge.Check;
+import dev.holdfast.examples.check.judge.Comparison;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.Locks;
@@ -33,6 +34,7 @@ public final class Client {
     private static final long LAST_WAIT_MILLIS = 10_000;
 
     private static final int WORK_MILLIS = 12;
+    private static final int MILD_WORK_MILLIS = 4;
 
     /** So that nothing stays on a server of somebody else, even if the whole run is killed. */
     private static final Duration EXPIRY = Duration.ofHours(1);
@@ -93,6 +95,10 @@ public final class Client {
         Holdfast holdfast = Holdfast.builder(uris.get(0)).failFast(false).connect();
         LeaseOptions lease = LeaseOptions.defaults().withDuration(Duration.ofMillis(task.leaseMillis()));
         Locks locks = uris.size() == 1 ? holdfast.locks() : quorum();
+        if (task.mild()) {
+            compete(holdfast, locks);
+            return;
+        }
         for (String name : Task.LOCKS) {
             for (int i = 0; i < task.threads(); i++) {
                 contender(own, name, TestedLock.of(locks.lock(task.prefix() + name, lease)), WORK_MILLIS, WORK_MILLIS);
@@ -118,6 +124,19 @@ public final class Client {
                 counter.set(next);
                 return next;
             });
+        }
+    }
+
+    /** The mild phase: locks with default options, and plain locks with the same TTL. */
+    private void compete(Holdfast holdfast, Locks locks) {
+        for (String name : Task.MILD_LOCKS) {
+            boolean plain = name.startsWith(Comparison.BASELINE);
+            TestedLock lock = plain
+                    ? new PlainLock(holdfast.transport(), task.prefix() + name, Duration.ofMillis(task.leaseMillis()))
+                    : TestedLock.of(locks.lock(task.prefix() + name));
+            for (int i = 0; i < task.threads(); i++) {
+                contender(plain ? naive : own, name, lock, MILD_WORK_MILLIS, MILD_WORK_MILLIS);
+            }
         }
     }
 

@@ -14,6 +14,9 @@ public record Task(int client, List<String> uris, Common common) {
     /** The locks of this library that all clients want. */
     public static final List<String> LOCKS = List.of("holdfast/a", "holdfast/b", "holdfast/c");
 
+    /** The locks of the mild phase: as many plain locks as locks of this library. */
+    public static final List<String> MILD_LOCKS = List.of("holdfast/a", "holdfast/b", "plain/a", "plain/b");
+
     /** The counter of this library to which all clients add. */
     public static final String COUNTER = "holdfast/hits";
 
@@ -30,7 +33,14 @@ public record Task(int client, List<String> uris, Common common) {
      * @param prefix of all names on the server
      * @param threads for each lock
      * @param twins what is broken on purpose, by the names of the subjects
+     * @param mild whether this is the mild phase
      */
     public record Common(
-            long seed, String directory, String prefix, long leaseMillis, int threads, List<String> twins) {}
+            long seed,
+            String directory,
+            String prefix,
+            long leaseMillis,
+            int threads,
+            List<String> twins,
+            boolean mild) {}
 }

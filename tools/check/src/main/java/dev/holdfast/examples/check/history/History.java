@@ -18,6 +18,9 @@ public record History(List<Event> events) {
     /** The end of the names of its files. */
     public static final String FILES = ".tsv";
 
+    /** The subfolder with the histories of the mild phase. */
+    public static final String MILD = "mild";
+
     private static final String FORMAT = """
             What each process of a run saw, a line for each event, with a tab between the columns:
 
@@ -28,8 +31,8 @@ public record History(List<Event> events) {
               number   0 if there is none
               text     may be empty
 
-            Nothing has an exact time. A lock was granted between the lines "asks" and "gets", and was certainly held from the
-            first to the last "holds" of a token.
+            Nothing has an exact time. A lock was granted between the lines "asks" and "gets". Its holder was in the critical
+            section from "gets" to "leaves". The folder "mild" has the histories of the mild phase, where "plain" is a SET NX PX lock.
 
             To judge all files of a folder again: ./demo check --judge FOLDER
 

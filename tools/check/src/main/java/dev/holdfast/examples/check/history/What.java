@@ -26,6 +26,7 @@ public enum What {
     BREAKS("this fault begins [the client, or by how many milliseconds a clock is set; what is done]"),
     MENDS("it is over [as before]"),
     OMITS("this fault was not tried [0, why]"),
+    WARM("the warm-up of the mild phase is over; waits count from here"),
     ENDS("everybody is told to end");
 
     private final String text;

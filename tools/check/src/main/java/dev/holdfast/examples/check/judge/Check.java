@@ -5,7 +5,7 @@ public enum Check {
     ONE_HOLDER(
             "One holder at a time",
             "One holder",
-            "no two threads held one lock at the same moment",
+            "no two threads were between acquire() and release() of one lock at the same moment",
             "plain-del",
             "SET NX PX, released by a DEL that does not look whose lock it is"),
     TOKENS(

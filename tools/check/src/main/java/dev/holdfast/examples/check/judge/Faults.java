@@ -31,7 +31,9 @@ final class Faults {
 
     /** @param exception what the guarantees name */
     void excused(long at, String what, String exception) {
-        if (excusedCount++ < NAMED) {
+        excusedCount++;
+        // One paused holder overlaps with hundreds, so a line for each would say the same.
+        if (excused.stream().noneMatch(line -> line.endsWith(exception))) {
             excused.add(Text.seconds(at) + ": " + what + ". The guarantees except " + exception);
         }
     }

@@ -7,6 +7,8 @@ import dev.holdfast.examples.check.judge.Finding.Verdict;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Runs every check on the locks and counters of this library, and on what is broken on purpose. */
 public final class Judge {
@@ -22,18 +24,26 @@ public final class Judge {
      * @param findings about this library
      * @param twins the same checks on what is broken on purpose, as far as that took part
      * @param gaps the longest first
+     * @param mild empty if the run had no mild phase
      */
     public record Judgement(
             List<Finding> findings,
             List<Finding> twins,
             List<Gap> gaps,
             List<Lane> lanes,
-            List<Disturbance> disturbances) {
+            List<Disturbance> disturbances,
+            Optional<Comparison> mild) {
+
+        /** Returns this judgement together with that of the mild phase. */
+        public Judgement with(Comparison phase) {
+            return new Judgement(findings, twins, gaps, lanes, disturbances, Optional.of(phase));
+        }
 
         /** The worst of the findings. A check that did not notice what is broken on purpose tells nothing. */
         public Verdict verdict() {
-            Verdict worst = findings.stream()
-                    .map(Finding::verdict)
+            Verdict worst = Stream.concat(
+                            findings.stream().map(Finding::verdict),
+                            mild.stream().map(Comparison::verdict))
                     .max(Comparator.naturalOrder())
                     .orElse(Verdict.UNKNOWN);
             boolean blind = twins.stream().anyMatch(twin -> twin.verdict() != Verdict.BROKEN);
@@ -60,7 +70,7 @@ public final class Judge {
                 twins.add(check(check, evidence(history, twin, disturbances)));
             }
         }
-        return new Judgement(findings, twins, Gap.read(evidence), Lane.read(evidence), disturbances);
+        return new Judgement(findings, twins, Gap.read(evidence), Lane.read(evidence), disturbances, Optional.empty());
     }
 
     private static Evidence evidence(History history, List<Event> events, List<Disturbance> disturbances) {

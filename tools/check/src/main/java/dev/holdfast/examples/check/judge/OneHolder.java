@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Two threads held one lock at the same moment if the times in which each certainly held it overlap. Each of these times lies
- * between two answers of the lease, so it is rather too short than too long.
+ * No two critical sections of one lock may {@linkplain Overlap overlap}, unless a plain lock with the same TTL and a watchdog
+ * would not have survived the fault either. Even then {@code isHeld()} has to be false for one of them, except after a failover
+ * or a jump of the server's clock.
  */
 final class OneHolder {
 
@@ -14,16 +15,17 @@ final class OneHolder {
 
     static Finding check(Evidence evidence) {
         Faults faults = new Faults(Check.ONE_HOLDER);
+        for (Overlap overlap : Overlap.among(evidence.holds())) {
+            excuse(evidence, overlap)
+                    .ifPresentOrElse(
+                            named -> faults.excused(overlap.from(), overlap.text(), named),
+                            () -> faults.broken(overlap.from(), overlap.text()));
+        }
         long holds = 0;
         long changes = 0;
         for (List<RecordedHold> lock : evidence.locks().values()) {
-            RecordedHold longest = lock.get(0);
-            for (RecordedHold hold : lock.subList(1, lock.size())) {
-                changes += hold.client().equals(longest.client()) ? 0 : 1;
-                if (hold.from < longest.to) {
-                    compare(evidence, faults, longest, hold);
-                }
-                longest = hold.to > longest.to ? hold : longest;
+            for (int i = 1; i < lock.size(); i++) {
+                changes += lock.get(i).client().equals(lock.get(i - 1).client()) ? 0 : 1;
             }
             holds += lock.size();
         }
@@ -35,12 +37,37 @@ final class OneHolder {
                         : "no lock went from one client to another");
     }
 
-    private static void compare(Evidence evidence, Faults faults, RecordedHold first, RecordedHold second) {
-        long both = Math.min(first.to, second.to) - second.from;
-        String what = "%s was held by %s, and for at least %s also by %s"
-                .formatted(first.lock, first, Text.seconds(both), second);
-        Optional<String> exception = both > evidence.lease() ? Optional.empty() : evidence.exceptionAt(second.from);
-        exception.ifPresentOrElse(
-                named -> faults.excused(second.from, what, named), () -> faults.broken(second.from, what));
+    private static Optional<String> excuse(Evidence evidence, Overlap overlap) {
+        Optional<String> lostData =
+                overlap.length() > evidence.lease() ? Optional.empty() : evidence.exceptionAt(overlap.from());
+        if (lostData.isPresent() || overlap.bothBelievedToHold()) {
+            return lostData;
+        }
+        return isNearTtl(evidence, overlap.first(), overlap.from())
+                        || isNearTtl(evidence, overlap.second(), overlap.from())
+                ? Optional.of("a pause or outage near the length of the lease")
+                : Optional.empty();
+    }
+
+    /**
+     * Whether this thread was stalled for half a TTL before the moment. Its work takes milliseconds, so a long critical section
+     * shows a pause, also one that was not planned. A planned fault may also have hit it between the grant and the return.
+     */
+    private static boolean isNearTtl(Evidence evidence, RecordedHold hold, long moment) {
+        long half = evidence.lease() / 2;
+        return moment - hold.answered >= half
+                || evidence.disturbances().stream()
+                        .filter(each -> stalls(each, hold))
+                        .anyMatch(each -> Math.min(each.to(), moment) - each.from() >= half
+                                && hold.asked <= each.to()
+                                && moment <= each.to() + half);
+    }
+
+    private static boolean stalls(Disturbance disturbance, RecordedHold hold) {
+        return switch (disturbance.fault()) {
+            case PAUSE, PARTITION -> Long.toString(disturbance.number()).equals(hold.client());
+            case CRASH, FREEZE -> true;
+            case KILL, CUT, SLOW, CLOCK -> false;
+        };
     }
 }

@@ -18,6 +18,10 @@ final class RecordedHold {
     final long asked;
     long answered = NEVER;
     long token;
+    boolean acquired;
+
+    /** The end of the critical section: the call of {@code release()}, or the last sign of life of a killed thread. */
+    long insideUntil;
     /** From here on it certainly held the lock. */
     long from = NEVER;
     /** Until here it certainly held the lock. */
@@ -64,10 +68,14 @@ final class RecordedHold {
     }
 
     private void add(Event event) {
+        if (leaving == NEVER && event.what() != What.TOLD) {
+            insideUntil = event.at();
+        }
         switch (event.what()) {
             case GETS -> {
                 answered = event.at();
                 token = event.number();
+                acquired = true;
             }
             case FAILS -> answered = event.at();
             case HOLDS -> {
@@ -88,6 +96,11 @@ final class RecordedHold {
     /** Whether there is a moment at which it certainly held the lock. */
     boolean held() {
         return from != NEVER;
+    }
+
+    /** Whether the thread learned that it had lost the lock. */
+    boolean wasLost() {
+        return missed != NEVER || told != NEVER || outcome.equals("EXPIRED") || outcome.equals("LOST");
     }
 
     String client() {

@@ -13,6 +13,7 @@ import dev.holdfast.examples.common.Text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -52,7 +53,7 @@ public final class Page {
 
     public static String of(History history, Judgement judgement) {
         Page page = new Page(history, judgement);
-        Map<String, String> slots = Map.of(
+        Map<String, String> slots = new HashMap<>(Map.of(
                 "style", resource("page.css"),
                 "verdict", escape(Words.verdict(history, judgement)),
                 "mark", judgement.verdict().name().toLowerCase(Locale.ROOT),
@@ -62,7 +63,9 @@ public final class Page {
                 "timeline", page.timeline(),
                 "disturbances", page.disturbances(),
                 "twins", page.twins(),
-                "scope", page.scope());
+                "scope", page.scope()));
+        slots.put(
+                "mild", judgement.mild().map(mild -> new MildTable(mild).html()).orElse(""));
         String text = resource("page.html");
         // What is put in may contain the same braces, so each slot is filled from the page as it was.
         return Stream.of(text.split("\\{\\{|}}"))

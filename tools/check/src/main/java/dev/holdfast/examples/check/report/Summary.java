@@ -30,6 +30,12 @@ public final class Summary {
     public static void print(PrintWriter out, History history, Judgement judgement, Path page) {
         out.println();
         out.println(Words.scene(history));
+        judgement.mild().ifPresent(mild -> {
+            out.println();
+            new MildTable(mild).print(out);
+            out.println();
+        });
+        out.println("Severe faults, short leases:");
         judgement.disturbances().forEach(each -> out.printf("  %6.1f s  %s%n", each.from() / 1e6, each.text()));
         history.of(What.OMITS).forEach(each -> out.printf("  not tried: %s, because %s%n", each.name(), each.text()));
         out.println();
@@ -53,13 +59,9 @@ public final class Summary {
     }
 
     private static void finding(PrintWriter out, Finding finding) {
-        String mark = switch (finding.verdict()) {
-            case HELD -> "ok";
-            case EXCEPTION -> "ok*";
-            case UNKNOWN -> "?";
-            case BROKEN -> "FAIL";
-        };
-        out.printf("  %-5s %-32s %s%n", mark, finding.check().title(), finding.text());
+        out.printf(
+                "  %-5s %-32s %s%n",
+                Words.mark(finding.verdict()), finding.check().title(), finding.text());
         finding.details().forEach(detail -> out.println("          " + detail));
     }
 }

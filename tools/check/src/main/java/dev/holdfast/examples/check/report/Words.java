@@ -26,6 +26,15 @@ final class Words {
         };
     }
 
+    static String mark(Verdict verdict) {
+        return switch (verdict) {
+            case HELD -> "ok";
+            case EXCEPTION -> "ok*";
+            case UNKNOWN -> "?";
+            case BROKEN -> "FAIL";
+        };
+    }
+
     static String scene(History history) {
         return "%s, %s client JVMs, %s s, seed %s, Redis %s"
                 .formatted(

@@ -63,6 +63,7 @@ final class Breaker {
                 victim.cables().forEach(cable -> cable.silence(false));
                 yield "client %d was cut off for %d ms".formatted(victim.number(), step.lasts());
             }
+            case SLOW -> throw new IllegalArgumentException("a fault of the mild phase only");
             case CRASH -> fail(step, true);
             case FREEZE -> fail(step, false);
             case CLOCK -> set(jump);

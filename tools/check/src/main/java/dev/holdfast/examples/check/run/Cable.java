@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 
 /** The connections of one client to one server, which can be cut. */
 final class Cable extends TcpProxy {
@@ -19,6 +20,8 @@ final class Cable extends TcpProxy {
     private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();
     private final ServerUri uri;
     private volatile boolean silent;
+    private volatile int requestMillis;
+    private volatile int replyMillis;
 
     private Cable(Address server, ServerUri uri) {
         super(new InetSocketAddress(server.host(), server.port()));
@@ -45,16 +48,17 @@ final class Cable extends TcpProxy {
     @Override
     protected void join(Socket client, Socket upstream) {
         sockets.add(client);
-        start(() -> pass(client, upstream));
-        start(() -> pass(upstream, client));
+        start(() -> pass(client, upstream, () -> requestMillis));
+        start(() -> pass(upstream, client, () -> replyMillis));
     }
 
-    private void pass(Socket from, Socket to) throws IOException, InterruptedException {
+    private void pass(Socket from, Socket to, IntSupplier delayMillis) throws IOException, InterruptedException {
         try (from;
                 to) {
             byte[] buffer = new byte[BUFFER];
             InputStream in = from.getInputStream();
             for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
+                TimeUnit.MILLISECONDS.sleep(delayMillis.getAsInt());
                 while (silent) {
                     TimeUnit.MILLISECONDS.sleep(10);
                 }
@@ -71,6 +75,12 @@ final class Cable extends TcpProxy {
                 socket.close();
             }
         }
+    }
+
+    /** Delays each chunk by these times. One that arrives meanwhile takes up to twice as long, which is jitter. */
+    void delay(int requestMillis, int replyMillis) {
+        this.requestMillis = requestMillis;
+        this.replyMillis = replyMillis;
     }
 
     /** As in a network that is interrupted: what was sent arrives when it is over. */

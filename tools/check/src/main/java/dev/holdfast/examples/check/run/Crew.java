@@ -3,13 +3,18 @@ package dev.holdfast.examples.check.run;
 import dev.holdfast.examples.check.client.Client;
 import dev.holdfast.examples.check.client.Order;
 import dev.holdfast.examples.check.client.Task;
+import dev.holdfast.examples.check.judge.Check;
 import dev.holdfast.examples.common.Workshop;
 import dev.holdfast.rig.ChildJvm;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The client JVMs of a run. Each has a number of its own; who is killed gets a successor with the next one. */
 final class Crew {
@@ -20,12 +25,22 @@ final class Crew {
     /** @param cables what its connections go through; none if they are direct */
     record Member(int number, ChildJvm jvm, List<Cable> cables) {}
 
+    /** Waits for the next write of one client under a lock of one subject. */
+    private record Trap(ChildJvm writer, String subject, CompletableFuture<Task.Write> caught) {
+
+        boolean catches(ChildJvm from, Task.Write write) {
+            return from.equals(writer) && write.name().startsWith(subject + '/') && caught.complete(write);
+        }
+    }
+
     private final List<String> uris;
     private final Task.Common task;
     private final Resource resource;
     private final boolean wired;
     private final Workshop workshop;
     private final List<Member> members = new ArrayList<>();
+    private volatile @Nullable Trap trap;
+    private final Semaphore writes = new Semaphore(0);
     private int started;
     private long begun;
 
@@ -63,6 +78,35 @@ final class Crew {
 
     private void write(ChildJvm writer, Task.Write write) {
         resource.write(write);
+        writes.release();
+        Trap set = trap;
+        if (set == null || !set.catches(writer, write)) acknowledge(writer, write);
+    }
+
+    /**
+     * Waits until a thread of the member is in a critical section of this subject, and keeps it there by not acknowledging its
+     * write. Gives up after the timeout.
+     *
+     * @return lets the thread go on
+     */
+    Runnable detain(Member member, String subject, Duration timeout) {
+        CompletableFuture<Task.Write> caught = new CompletableFuture<>();
+        trap = new Trap(member.jvm, subject, caught);
+        try {
+            Task.Write write =
+                    caught.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).join();
+            return () -> acknowledge(member.jvm, write);
+        } catch (CompletionException none) {
+            return () -> {};
+        }
+    }
+
+    /** Waits until the members have written so often, or for this time. Returns whether they have. */
+    boolean awaitWrites(int count, Duration timeout) throws InterruptedException {
+        return writes.tryAcquire(count, timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private static void acknowledge(ChildJvm writer, Task.Write write) {
         try {
             writer.send(new Order.Written(write.who()));
         } catch (IOException killed) {
@@ -87,6 +131,8 @@ final class Crew {
 
     /** Kills a member while it holds locks, and returns its successor when that works. */
     Member replace(Member victim) throws IOException, InterruptedException {
+        // A lock without a TTL shows its fault only if its holder is the one who dies.
+        if (task.twins().contains(Check.WAITS.twin())) detain(victim, Check.WAITS.twin(), Duration.ofSeconds(4));
         cling(victim);
         victim.jvm.kill();
         victim.cables.forEach(Cable::close);

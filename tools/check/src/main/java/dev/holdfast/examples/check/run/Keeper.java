@@ -57,7 +57,7 @@ final class Keeper {
     void sweep() {
         Stream<String> twins =
                 Stream.of(Check.values()).map(Check::twin).flatMap(twin -> Stream.of(twin + "/a", twin + "/hits"));
-        Stream.of(Task.LOCKS.stream(), Stream.of(Task.COUNTER), twins)
+        Stream.of(Task.LOCKS.stream(), Task.MILD_LOCKS.stream(), Stream.of(Task.COUNTER), twins)
                 .flatMap(names -> names)
                 .forEach(name -> sweep(prefix + name));
     }

@@ -37,7 +37,9 @@ final class Plan {
     record Step(Fault fault, long at, long lasts, int choice) {}
 
     /** At least one fault if there are any, and each kind once before one comes again. */
-    static List<Step> of(long seed, Collection<Fault> faults, long millis, long leaseMillis) {
+    static List<Step> of(long seed, Collection<Fault> chosen, long millis, long leaseMillis) {
+        List<Fault> faults =
+                chosen.stream().filter(fault -> fault != Fault.SLOW).toList();
         Random random = new Random(seed);
         List<Step> steps = new ArrayList<>();
         List<Fault> deck = new ArrayList<>();
@@ -61,7 +63,7 @@ final class Plan {
 
     private static long lasts(Fault fault, long leaseMillis, Random random) {
         return switch (fault) {
-            case KILL, CUT, CLOCK -> 0;
+            case KILL, CUT, SLOW, CLOCK -> 0;
             case PAUSE -> leaseMillis + 500 + random.nextInt(1_000);
             case PARTITION -> 500 + random.nextInt((int) leaseMillis + 1_000);
             case CRASH, FREEZE -> 300 + random.nextInt(1_500);

@@ -37,6 +37,11 @@ public final class Run implements AutoCloseable {
     /** Short, so that a run shows how a lock becomes free after its holder died. */
     static final long LEASE_MILLIS = 2_000;
 
+    /** The mild phase begins when the JVMs are warm: a cold client is slower, and more cautious, than one in production. */
+    private static final int WARM_UP_WRITES = 600;
+
+    private static final Duration LONGEST_WARM_UP = Duration.ofSeconds(20);
+
     /** Who writes down what is broken. */
     static final String WHO = "run";
 
@@ -65,8 +70,14 @@ public final class Run implements AutoCloseable {
         leaveConnectionsAloneIfNeeded();
         writeFacts();
         Task.Common task = new Task.Common(
-                settings.seed(), settings.out().toString(), prefix, LEASE_MILLIS, settings.threads(), settings.twins());
-        boolean wired = faults.contains(Fault.CUT) || faults.contains(Fault.PARTITION);
+                settings.seed(),
+                settings.out().toString(),
+                prefix,
+                settings.leaseMillis(),
+                settings.threads(),
+                settings.twins(),
+                settings.mild());
+        boolean wired = faults.contains(Fault.CUT) || faults.contains(Fault.PARTITION) || faults.contains(Fault.SLOW);
         crew = new Crew(servers.uris(), task, new Resource(history), wired, workshop);
         crew.assemble(settings.clients());
     }
@@ -115,6 +126,7 @@ public final class Run implements AutoCloseable {
             String why = "only the connections to a single server without TLS can be led through a proxy";
             omit(Fault.CUT, why);
             omit(Fault.PARTITION, why);
+            omit(Fault.SLOW, why);
         }
     }
 
@@ -127,7 +139,7 @@ public final class Run implements AutoCloseable {
     private void writeFacts() {
         String version = Run.class.getPackage().getImplementationVersion();
         fact("set-up", settings.setUp().name());
-        fact("lease-millis", Long.toString(LEASE_MILLIS));
+        fact("lease-millis", Long.toString(settings.leaseMillis()));
         fact("seed", Long.toString(settings.seed()));
         fact("seconds", Integer.toString(settings.seconds()));
         fact("clients", Integer.toString(settings.clients()));
@@ -151,29 +163,55 @@ public final class Run implements AutoCloseable {
      */
     public void execute(LongConsumer progress) throws IOException, InterruptedException {
         if (settings.setUp() == SetUp.QUORUM) {
-            TimeUnit.MILLISECONDS.sleep(LEASE_MILLIS); // new members do not vote before
+            TimeUnit.MILLISECONDS.sleep(settings.leaseMillis()); // new members do not vote before
         }
         long begun = TimeSource.system().nanos();
         history.begin(begun);
         crew.begin(begun);
+        if (settings.mild()) {
+            executeMild(progress);
+            return;
+        }
         Breaker breaker = new Breaker(crew, settings.setUp(), servers, keeper.lock(), clock, history);
         long millis = settings.seconds() * 1_000L;
         long mended = 0;
+        long end = millis;
+        int inflicted = 0;
         for (Plan.Step step : Plan.of(settings.seed(), faults, millis, LEASE_MILLIS)) {
             awaitTime(begun, Math.max(step.at(), mended + Plan.BREATH_MILLIS), progress);
             // Where a failover took longer than planned, the last ones are left out: the end has to be quiet.
-            if (mended == 0 || millisSince(begun) < millis - Plan.QUIET_MILLIS) {
+            // The first two are not, because some checks have nothing to judge without them.
+            boolean inTime = millisSince(begun) < millis - Plan.QUIET_MILLIS;
+            if (inTime || inflicted < 2) {
                 breaker.inflict(step);
                 mended = millisSince(begun);
+                if (inflicted++ > 0) end = Math.max(millis, mended + Plan.QUIET_MILLIS / 2 + Plan.BREATH_MILLIS);
             }
         }
-        awaitTime(begun, millis, progress);
+        awaitTime(begun, end, progress);
         history.add(WHO, What.ENDS, "", 0);
         crew.end();
         readTotal(Task.COUNTER);
         if (settings.twins().contains(Check.COUNTS.twin())) {
             readTotal(Check.COUNTS.twin() + "/hits");
         }
+    }
+
+    private void executeMild(LongConsumer progress) throws IOException, InterruptedException {
+        crew.awaitWrites(WARM_UP_WRITES, LONGEST_WARM_UP);
+        history.add(WHO, What.WARM, "", 0);
+        long begun = TimeSource.system().nanos();
+        MildBreaker breaker = new MildBreaker(crew, history);
+        long millis = settings.seconds() * 1_000L;
+        long next = 0;
+        for (Plan.Step step : MildPlan.of(settings.seed(), faults, millis)) {
+            awaitTime(begun, Math.max(step.at(), next), progress);
+            breaker.inflict(step);
+            next = millisSince(begun) + MildPlan.BETWEEN_MILLIS;
+        }
+        awaitTime(begun, Math.max(millis, next), progress);
+        history.add(WHO, What.ENDS, "", 0);
+        crew.end();
     }
 
     private void readTotal(String counter) {

@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +60,80 @@ final class JudgeTest {
         assertThat(wrong.verdict()).isEqualTo(Verdict.BROKEN);
         assertThat(wrong.at()).isEqualTo(300_000);
         assertThat(wrong.details()).singleElement().asString().contains("client 1.1", "client 3.1", "0.050 s");
+    }
+
+    /** Client 1 is in its critical section from 100 until then, but its lease has said no from the start. */
+    private static String unaware(int until) {
+        return """
+                90 1.1 asks holdfast/a 0
+                100 1.1 gets holdfast/a 10
+                101 1.1 misses holdfast/a 10
+                %1$d 1.1 leaves holdfast/a 10
+                %1$d 1.1 left holdfast/a 10 EXPIRED
+                """.formatted(until);
+    }
+
+    private static String paused(int from, int to) {
+        return broken("pause", from, to).replace(" 0 it", " 1 it");
+    }
+
+    @Test
+    void aHoldLastsUntilItsReleaseWhateverItsLeaseSays() {
+        assertThat(verdict(Check.ONE_HOLDER, unaware(520) + BESIDE + paused(110, 510)))
+                .as("a short pause")
+                .isEqualTo(Verdict.BROKEN);
+        assertThat(verdict(Check.ONE_HOLDER, unaware(3000) + BESIDE + paused(110, 2990)))
+                .as("too early in a long pause")
+                .isEqualTo(Verdict.BROKEN);
+        String late = held("2.1", 2100, 2200, 20) + paused(110, 2990);
+        assertThat(verdict(Check.ONE_HOLDER, unaware(3000) + late)).isEqualTo(Verdict.EXCEPTION);
+        assertThat(verdict(Check.ONE_HOLDER, held("1.1", 100, 3000, 10) + late))
+                .as("its lease still said yes")
+                .isEqualTo(Verdict.BROKEN);
+        assertThat(verdict(Check.ONE_HOLDER, unaware(3000) + late + held("3.1", 2150, 2160, 30)))
+                .as("two others during the pause")
+                .isEqualTo(Verdict.BROKEN);
+    }
+
+    private static Comparison mild(String lines) {
+        return Comparison.of(Told.history(SetUp.SINGLE, lines));
+    }
+
+    @Test
+    void theMildPhaseExcusesNoOverlapAndNoLoss() {
+        assertThat(mild(FIRST + SECOND).verdict()).isEqualTo(Verdict.HELD);
+        assertThat(mild(FIRST).verdict()).isEqualTo(Verdict.UNKNOWN);
+        Comparison overlap = mild(unaware(5200) + held("2.1", 4000, 4010, 20) + paused(110, 5110));
+        assertThat(overlap.holdfast().overlaps()).isOne();
+        assertThat(overlap.holdfast().lost()).isOne();
+        assertThat(mild(FIRST + BESIDE).verdict()).isEqualTo(Verdict.BROKEN);
+        assertThat(mild(unaware(200) + SECOND).verdict()).isEqualTo(Verdict.BROKEN);
+        History fine = Told.history(SetUp.SINGLE, FIRST + SECOND);
+        assertThat(Judge.judge(fine).with(overlap).verdict()).isEqualTo(Verdict.BROKEN);
+        assertThat(mild(FIRST + BESIDE + (FIRST + BESIDE).replace("holdfast/", "plain/"))
+                        .verdict())
+                .as("the plain lock failed too")
+                .isEqualTo(Verdict.UNKNOWN);
+    }
+
+    @Test
+    void aWaiterMayWaitForAPausedHolderButNotStarveOnASlowLink() {
+        String waits =
+                FIRST + "10 2.1 asks holdfast/a 0\n20 2.1 fails holdfast/a 0 down\n" + held("2.1", 5500, 5510, 20);
+        assertThat(mild(waits).holdfast().longestWait()).isEqualTo(5_490_000);
+        assertThat(mild(waits).verdict()).as("a stalled machine").isEqualTo(Verdict.HELD);
+        String others = IntStream.range(0, 300)
+                .mapToObj(i -> held("1.2", 1000 + 10 * i, 1005 + 10 * i, 100 + i)
+                        .replace("50 1.2 asks", (999 + 10 * i) + " 1.2 asks")
+                        .replace("holdfast/", "plain/"))
+                .collect(Collectors.joining());
+        waits += others;
+        assertThat(mild(waits + paused(300, 5300)).verdict()).isEqualTo(Verdict.HELD);
+        assertThat(mild(waits + broken("slow", 300, 5300)).verdict()).isEqualTo(Verdict.BROKEN);
+        assertThat(mild(FIRST + SECOND + others + "600 3.1 asks holdfast/a 0\n9000 run ends - 0")
+                        .verdict())
+                .as("never served")
+                .isEqualTo(Verdict.BROKEN);
     }
 
     @Test

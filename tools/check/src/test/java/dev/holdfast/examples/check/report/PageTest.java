@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.holdfast.examples.check.history.History;
 import dev.holdfast.examples.check.history.SetUp;
 import dev.holdfast.examples.check.judge.Check;
+import dev.holdfast.examples.check.judge.Comparison;
 import dev.holdfast.examples.check.judge.Judge;
 import dev.holdfast.examples.check.judge.Told;
 import dev.holdfast.examples.demo.run.Chromium;
@@ -31,7 +32,7 @@ final class PageTest {
 
     private static String page() {
         History history = Told.history(SetUp.SINGLE, HOLDS + HOLDS.replace("holdfast/", "plain-del/"));
-        return Page.of(history, Judge.judge(history));
+        return Page.of(history, Judge.judge(history).with(Comparison.of(history)));
     }
 
     @Test

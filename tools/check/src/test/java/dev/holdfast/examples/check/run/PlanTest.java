@@ -22,7 +22,7 @@ final class PlanTest {
     void aMinuteHasEveryKindOfFaultAndAQuietEnd() {
         assertThat(plan(42))
                 .extracting(Plan.Step::fault)
-                .contains(Fault.values())
+                .containsAll(EnumSet.complementOf(EnumSet.of(Fault.SLOW)))
                 .startsWith(Fault.KILL, Fault.PAUSE);
         assertThat(plan(42)).allMatch(step -> step.at() < 60_000 - Plan.QUIET_MILLIS);
     }
@@ -31,5 +31,16 @@ final class PlanTest {
     void theShortestRunHasOneFault() {
         assertThat(Plan.of(42, EnumSet.of(Fault.CUT), 3_000, 2_000)).hasSize(1);
         assertThat(Plan.of(42, EnumSet.noneOf(Fault.class), 3_000, 2_000)).isEmpty();
+    }
+
+    @Test
+    void theMildPhaseHasOnlyMildFaultsOfUpToFiveSeconds() {
+        List<Plan.Step> steps = MildPlan.of(42, EnumSet.allOf(Fault.class), 30_000);
+        assertThat(steps)
+                .extracting(Plan.Step::fault)
+                .containsOnly(Fault.PAUSE, Fault.PARTITION, Fault.CUT, Fault.SLOW);
+        assertThat(steps).extracting(Plan.Step::lasts).contains(50L, 5_000L).allMatch(lasts -> lasts <= 5_000);
+        assertThat(steps).allMatch(step -> step.at() + step.lasts() < 30_000);
+        assertThat(MildPlan.of(42, EnumSet.of(Fault.CRASH), 30_000)).isEmpty();
     }
 }

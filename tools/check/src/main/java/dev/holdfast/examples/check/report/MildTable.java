@@ -1,0 +1,91 @@
+package dev.holdfast.examples.check.report;
+
+import dev.holdfast.examples.check.judge.Comparison;
+import dev.holdfast.examples.check.judge.Comparison.Score;
+import dev.holdfast.examples.common.Text;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The result of the mild phase, for the terminal and for the page. */
+record MildTable(Comparison mild) {
+
+    private static final String TITLE = "Mild faults, default options";
+    private static final String PLAIN = "SET NX PX";
+
+    private record Row(String label, Function<Score, String> value) {}
+
+    private static final List<Row> ROWS = List.of(
+            new Row("critical sections", score -> Text.number(score.holds())),
+            new Row("overlaps", score -> Text.number(score.overlaps())),
+            new Row("leases lost", score -> Text.number(score.lost())),
+            new Row("starved waiters", score -> Text.number(score.starved())),
+            new Row("longest wait", score -> Text.seconds(score.longestWait())));
+
+    void print(PrintWriter out) {
+        out.println(TITLE + ":");
+        faults().forEach(line -> out.println("  " + line));
+        out.printf("%n  %-20s %12s %12s%n", "", "Holdfast", PLAIN);
+        for (Row row : ROWS) {
+            out.printf(
+                    "  %-20s %12s %12s%n",
+                    row.label(), row.value().apply(mild.holdfast()), row.value().apply(mild.plain()));
+        }
+        out.printf("  %-5s %s%n", Words.mark(mild.verdict()), verdict());
+        mild.holdfast().details().forEach(detail -> out.println("          " + detail));
+    }
+
+    String html() {
+        String rows = ROWS.stream()
+                .map(row -> "<tr><th scope=\"row\">%s</th><td>%s</td><td>%s</td></tr>"
+                        .formatted(
+                                row.label(),
+                                row.value().apply(mild.holdfast()),
+                                row.value().apply(mild.plain())))
+                .collect(Collectors.joining());
+        return """
+                <section class="mild %s">
+                <h2>%s</h2>
+                <p class="verdict">%s</p>
+                <table>
+                <thead><tr><td></td><th scope="col">Holdfast</th><th scope="col">%s</th></tr></thead>
+                <tbody>%s</tbody>
+                </table>
+                <ul>%s</ul>
+                <p class="key">A critical section lasts from the return of <code>acquire()</code> to the release, whatever
+                <code>isHeld()</code> says. Both locks have the default TTL, and ran in the same JVMs. The plain lock is polled, and has
+                no queue. A waiter is starved after 4 s in which others work, not counting pauses and outages.</p>
+                <details><summary>The faults of this phase</summary><ul>%s</ul></details>
+                </section>
+                """.formatted(
+                        mild.verdict().name().toLowerCase(Locale.ROOT),
+                        TITLE,
+                        verdict(),
+                        PLAIN,
+                        rows,
+                        items(mild.holdfast().details().stream()),
+                        items(faults()));
+    }
+
+    private String verdict() {
+        return switch (mild.verdict()) {
+            case HELD, EXCEPTION -> "Holdfast survived what a plain lock survives.";
+            case BROKEN -> "Holdfast did not survive faults that it has to survive.";
+            case UNKNOWN -> "Cannot tell: no two clients got a lock, or the plain lock failed too.";
+        };
+    }
+
+    private Stream<String> faults() {
+        return Stream.concat(
+                mild.disturbances().stream()
+                        .map(each -> String.format(Locale.ROOT, "%6.1f s  %s", each.from() / 1e6, each.text())),
+                mild.omitted().stream().map(each -> "not tried: " + each.name() + ", because " + each.text()));
+    }
+
+    private static String items(Stream<String> lines) {
+        return lines.map(line -> "<li>" + Page.escape(line) + "</li>").collect(Collectors.joining());
+    }
+}
