@@ -57,7 +57,8 @@ record MildTable(Comparison mild) {
                 <ul>%s</ul>
                 <p class="key">A critical section lasts from the return of <code>acquire()</code> to the release, whatever
                 <code>isHeld()</code> says. Both locks have the default TTL, and ran in the same JVMs. The plain lock is polled, and has
-                no queue. A waiter is starved after 4 s in which others work, not counting pauses and outages.</p>
+                no queue. A holder stays inside during its fault, so others wait that long.
+                A waiter is starved after 4 s in which others work, not counting pauses and outages.</p>
                 <details><summary>The faults of this phase</summary><ul>%s</ul></details>
                 </section>
                 """.formatted(
