@@ -180,7 +180,7 @@ final class Hold {
 
     /** If the client is closed during this hold, it releases the lease only after this stage. */
     void delayReleaseOnClose(CompletableFuture<?> stage) {
-        resource.runUnderMutex(actions -> stopped = stage);
+        resource.runUnderMutex(actions -> stopped = stopped == null ? stage : CompletableFuture.allOf(stopped, stage));
     }
 
     /**

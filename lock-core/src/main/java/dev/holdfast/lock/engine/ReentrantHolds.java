@@ -2,7 +2,7 @@ package dev.holdfast.lock.engine;
 
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Subject;
-import java.util.LinkedHashMap;
+import dev.holdfast.lock.internal.HoldTable;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -19,30 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReentrantHolds {
 
-    /** A thread may let its leases expire and never unlock. Beyond this many names, it forgets those that were lost. */
-    private static final int MAX_LOST = 256;
-
-    /** The holds of one thread, the least recently inspected first. */
-    private static final class OfThread {
-        final Map<Subject, ReentrantHold> holds = new LinkedHashMap<>();
-        boolean forgotLosses;
-
-        /** Stops at the second live hold, so a call takes constant time, amortized, and the sweep outruns new holds. */
-        void forgetLost() {
-            for (int live = 0; live < 2 && holds.size() > MAX_LOST; ) {
-                Subject oldest = holds.keySet().iterator().next();
-                ReentrantHold hold = holds.remove(oldest);
-                if (hold.isHeld()) {
-                    holds.put(oldest, hold);
-                    live++;
-                } else {
-                    forgotLosses = true;
-                }
-            }
-        }
-    }
-
-    private final ThreadLocal<AtomicReference<@Nullable OfThread>> boxes = new ThreadLocal<>();
+    private final ThreadLocal<AtomicReference<@Nullable HoldTable<Subject, ReentrantHold>>> boxes = new ThreadLocal<>();
 
     private final ReentrantLock mutex = new ReentrantLock();
 
@@ -50,22 +27,24 @@ public final class ReentrantHolds {
      * The boxes of all threads that hold something. After the client was closed, also what was in them: the threads still
      * have to unlock it.
      */
-    private final Map<AtomicReference<@Nullable OfThread>, @Nullable OfThread> known = new WeakHashMap<>();
+    private final Map<
+                    AtomicReference<@Nullable HoldTable<Subject, ReentrantHold>>,
+                    @Nullable HoldTable<Subject, ReentrantHold>>
+            known = new WeakHashMap<>();
 
     private boolean closed;
 
     /** Null if this thread has not locked it. If the thread has lost its hold, the result has no present hold. */
     @Nullable
     ReentrantHold get(Subject subject) {
-        OfThread mine = mine();
-        return mine == null ? null : mine.holds.get(subject);
+        HoldTable<Subject, ReentrantHold> mine = mine();
+        return mine == null ? null : mine.get(subject);
     }
 
     void put(Subject subject, LockLease lease) {
-        OfThread mine = mine();
+        HoldTable<Subject, ReentrantHold> mine = mine();
         if (mine == null) mine = begun();
-        mine.forgetLost();
-        mine.holds.put(subject, new ReentrantHold(lease, mine.holds.get(subject)));
+        mine.put(subject, new ReentrantHold(lease, mine.get(subject)));
     }
 
     /** The hold that this thread may rely on; null if there is none, or it was lost. */
@@ -77,16 +56,16 @@ public final class ReentrantHolds {
 
     /** Whether this thread may have locked a name of which nothing is recorded any more. */
     boolean forgotLosses() {
-        OfThread mine = mine();
-        return mine != null && mine.forgotLosses;
+        HoldTable<Subject, ReentrantHold> mine = mine();
+        return mine != null && mine.forgotLosses();
     }
 
     /** Removes the hold, and the thread-local of a thread that holds nothing else. */
     void remove(Subject subject) {
-        OfThread mine = mine();
+        HoldTable<Subject, ReentrantHold> mine = mine();
         if (mine == null) return;
-        mine.holds.remove(subject);
-        if (mine.holds.isEmpty() && !mine.forgotLosses) end();
+        mine.remove(subject);
+        if (mine.isEmpty()) end();
     }
 
     /** Empties the thread-locals of all threads, so that none refers to a class of the library. */
@@ -95,7 +74,7 @@ public final class ReentrantHolds {
         try {
             closed = true;
             known.replaceAll((box, before) -> {
-                OfThread held = box.getAndSet(null);
+                HoldTable<Subject, ReentrantHold> held = box.getAndSet(null);
                 return held == null ? before : held;
             });
         } finally {
@@ -103,10 +82,10 @@ public final class ReentrantHolds {
         }
     }
 
-    private @Nullable OfThread mine() {
-        AtomicReference<@Nullable OfThread> box = boxes.get();
+    private @Nullable HoldTable<Subject, ReentrantHold> mine() {
+        AtomicReference<@Nullable HoldTable<Subject, ReentrantHold>> box = boxes.get();
         if (box == null) return null;
-        OfThread mine = box.get();
+        HoldTable<Subject, ReentrantHold> mine = box.get();
         if (mine != null) return mine;
         mutex.lock();
         try {
@@ -116,9 +95,9 @@ public final class ReentrantHolds {
         }
     }
 
-    private OfThread begun() {
-        OfThread mine = new OfThread();
-        AtomicReference<@Nullable OfThread> box = new AtomicReference<>();
+    private HoldTable<Subject, ReentrantHold> begun() {
+        HoldTable<Subject, ReentrantHold> mine = new HoldTable<>(ReentrantHold::isHeld);
+        AtomicReference<@Nullable HoldTable<Subject, ReentrantHold>> box = new AtomicReference<>();
         mutex.lock();
         try {
             if (!closed) box.set(mine);

@@ -14,6 +14,7 @@ import dev.holdfast.lock.testing.FaultyStore.Fault;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -96,6 +97,34 @@ public abstract class ClosingContract extends Contract {
         for (CompletionStage<LossCause> each : losses) assertThat(await(each)).isEqualTo(LossCause.REVOKED);
         for (CompletionStage<? extends Lease> each : waiters)
             assertThat(await(each).isHeld()).isTrue();
+    }
+
+    @Test
+    void noNameOfSeveralIsReleasedWhileTheirHolderIsStopping() throws Exception {
+        Peer peer = peer(settings -> settings.patience(leases(0.6)).callbacks(task -> {
+            Thread thread = new Thread(task);
+            fixture.started(thread);
+            thread.start();
+        }));
+        Lease both = call(peer.locks().all(name, name + "2").withOptions(renewed())::acquire)
+                .get();
+        CompletableFuture<Boolean> stopping = new CompletableFuture<>();
+        CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+        both.whenLost().thenRun(() -> {
+            stopping.complete(true);
+            stopped.join();
+        });
+        List<CompletionStage<? extends Lease>> waiters = List.of(
+                peer().lock(name, renewed()).acquireAsync(),
+                peer().lock(name + "2", renewed()).acquireAsync());
+        call(() -> {
+            peer.locks().close();
+            return true;
+        });
+        await(stopping);
+        fixture.during(leases(0.1), "both wait", () -> waiters.stream().noneMatch(Contract::isDone));
+        stopped.complete(true);
+        waiters.forEach(this::await);
     }
 
     @Test

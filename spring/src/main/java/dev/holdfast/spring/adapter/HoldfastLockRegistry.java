@@ -4,11 +4,10 @@ import dev.holdfast.Holdfast;
 import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.ReleaseOutcome;
+import dev.holdfast.lock.internal.HoldTable;
 import dev.holdfast.lock.spi.Check;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -39,7 +38,7 @@ public final class HoldfastLockRegistry
 
     /** What each thread holds, by the name of the lock. */
     @SuppressWarnings("ThreadLocalUsage") // Two registries may be over two servers.
-    private final ThreadLocal<@Nullable Map<String, ThreadHold>> holds = new ThreadLocal<>();
+    private final ThreadLocal<@Nullable HoldTable<String, ThreadHold>> holds = new ThreadLocal<>();
 
     /**
      * Creates a registry of default locks, which are fair and visible to the inspector. Neither {@code RedisLockRegistry} nor
@@ -123,7 +122,7 @@ public final class HoldfastLockRegistry
     }
 
     private ThreadHold held(String name) {
-        Map<String, ThreadHold> own = holds.get();
+        HoldTable<String, ThreadHold> own = holds.get();
         ThreadHold hold = own == null ? null : own.get(name);
         if (hold == null) throw new IllegalStateException("this thread does not hold the lock '" + name + "'");
         return hold;
@@ -202,7 +201,7 @@ public final class HoldfastLockRegistry
 
         private <X extends Exception> boolean enter(@Nullable Duration timeToLive, LimitedLease.Acquiring<X> acquiring)
                 throws X {
-            Map<String, ThreadHold> own = holds.get();
+            HoldTable<String, ThreadHold> own = holds.get();
             ThreadHold outer = own == null ? null : own.get(name);
             if (outer != null && outer.isHeld()) {
                 outer.entries++;
@@ -213,7 +212,7 @@ public final class HoldfastLockRegistry
             // An outer call whose lease was lost goes on with the new one, as a leader does that was cut off.
             if (outer != null) hold.entries += outer.entries;
             if (own == null) {
-                own = new HashMap<>();
+                own = new HoldTable<>(ThreadHold::isHeld);
                 holds.set(own);
             }
             own.put(name, hold);
@@ -235,10 +234,16 @@ public final class HoldfastLockRegistry
 
         @Override
         public void unlock() {
+            HoldTable<String, ThreadHold> own = holds.get();
+            if (own != null && own.forgotLosses() && own.get(name) == null)
+                throw new ConcurrentModificationException(
+                        "the lock '" + name + "' had expired before its unlock(), or this thread never held it");
             ThreadHold hold = held(name);
             if (--hold.entries > 0) return;
-            Map<String, ThreadHold> own = holds.get();
-            if (own != null && own.remove(name) != null && own.isEmpty()) holds.remove();
+            if (own != null) {
+                own.remove(name);
+                if (own.isEmpty()) holds.remove();
+            }
             ReleaseOutcome outcome = hold.release();
             if (outcome == ReleaseOutcome.EXPIRED || outcome == ReleaseOutcome.LOST)
                 throw new ConcurrentModificationException("the lock '" + name

@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.holdfast.Holdfast;
+import dev.holdfast.lock.Lease;
+import dev.holdfast.lock.LockListener;
+import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.redis.ForwardingTransport;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.Script;
 import dev.holdfast.redis.testing.RedisServer;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -85,6 +90,28 @@ class HoldfastLockRegistryTest {
         lock.lock();
         one.inspector().forceRelease(Kind.LOCK, "shop:stock", "a test");
         assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class);
+    }
+
+    @Test
+    void aThreadThatNeverUnlocksKeepsFewExpiredLeases() throws InterruptedException {
+        List<WeakReference<Lease>> leases = new ArrayList<>();
+        LockListener listener = new LockListener() {
+            @Override
+            public void acquired(Subject subject, Lease lease, Duration waited, Arrival arrival) {
+                leases.add(new WeakReference<>(lease));
+            }
+        };
+        try (Holdfast client = Holdfast.builder(server.uri()).listener(listener).connect()) {
+            HoldfastLockRegistry once = new HoldfastLockRegistry(client, "once");
+            for (int i = 0; i < 600; i++)
+                assertThat(once.obtain(i).tryLock(Duration.ZERO, Duration.ofNanos(1)))
+                        .isTrue();
+            Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> {
+                System.gc();
+                return leases.stream().filter(lease -> !lease.refersTo(null)).count() < 300;
+            });
+            assertThatThrownBy(once.obtain(0)::unlock).isInstanceOf(ConcurrentModificationException.class);
+        }
     }
 
     @Test
