@@ -13,6 +13,9 @@ import java.util.stream.Stream;
 /** The result of the mild phase, for the terminal and for the page. */
 record MildTable(Comparison mild) {
 
+    /** The section of docs/guarantees.md that this phase checks. */
+    static final String GUARANTEE = "Never worse than a plain lock";
+
     private static final String TITLE = "Mild faults, default options";
     private static final String PLAIN = "SET NX PX";
 

@@ -29,6 +29,7 @@ public final class Page {
     static final List<String> SILENT = List.of(
             "No abandoned acquisitions",
             "Retained locks",
+            "Plain locks",
             "Reentrancy, if you know Redisson's RLock",
             "Semaphores",
             "Read/write locks",
@@ -179,6 +180,12 @@ public final class Page {
                 .map(Finding::check)
                 .map(Check::guarantee)
                 .collect(Collectors.joining(", "));
+        if (judgement
+                .mild()
+                .filter(mild -> mild.verdict() != Finding.Verdict.UNKNOWN)
+                .isPresent()) {
+            seen = MildTable.GUARANTEE + ", " + seen;
+        }
         String facts = history.facts().entrySet().stream()
                 .map(fact -> "<dt>%s</dt><dd>%s</dd>".formatted(escape(fact.getKey()), escape(fact.getValue())))
                 .collect(Collectors.joining());

@@ -57,7 +57,9 @@ final class PageTest {
                 .filter(line -> line.startsWith("##"))
                 .map(line -> line.replaceFirst("#+ ", ""))
                 .toList();
-        List<String> named = Stream.concat(Stream.of(Check.values()).map(Check::guarantee), Page.SILENT.stream())
+        List<String> named = Stream.concat(
+                        Stream.of(Check.values()).map(Check::guarantee),
+                        Stream.concat(Stream.of(MildTable.GUARANTEE), Page.SILENT.stream()))
                 .toList();
         assertThat(named).containsExactlyInAnyOrderElementsOf(promised);
     }
