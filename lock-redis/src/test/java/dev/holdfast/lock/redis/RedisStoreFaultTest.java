@@ -269,7 +269,7 @@ class RedisStoreFaultTest {
         "false, NOPERM this user has no permissions to run the 'evalsha' command",
         "false, OOM command not allowed when used memory > 'maxmemory'.",
         "false, MOVED 3999 127.0.0.1:6381",
-        "false, ERR anything else"
+        "false, ERR unknown command 'EVALSHA'"
     })
     void eachServerErrorHasItsException(boolean passing, String error) throws IOException {
         try (FakeServer fake = new FakeServer();
@@ -281,6 +281,20 @@ class RedisStoreFaultTest {
                             BackendUnavailableException.class,
                             e -> assertThat(e.isTransient()).isEqualTo(passing))
                     .hasMessageContaining(error);
+            assertThat(join(strange.renew("job", a, LEASE))).isTrue();
+            assertThat(fake.commands().stream().filter("EVALSHA"::equals)).hasSize(2);
+        }
+    }
+
+    @Test
+    void anUnknownErrorLeavesTheOutcomeUnknownAndIsNotRepeated() throws IOException {
+        try (FakeServer fake = new FakeServer();
+                RedisTransport there = ClientLibrary.chosen().connect(fake.uri())) {
+            RedisLeaseStore strange = RedisLeaseStore.over(there);
+            fake.failNext("ERR anything else");
+            assertThat(failure(strange.renew("job", a, LEASE)))
+                    .isInstanceOf(OutcomeUnknownException.class)
+                    .hasMessageContaining("ERR anything else");
             assertThat(join(strange.renew("job", a, LEASE))).isTrue();
             assertThat(fake.commands().stream().filter("EVALSHA"::equals)).hasSize(2);
         }
