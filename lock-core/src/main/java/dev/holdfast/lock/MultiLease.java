@@ -1,6 +1,7 @@
 package dev.holdfast.lock;
 
 import dev.holdfast.lock.engine.LeaseHandle;
+import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Check;
 import java.time.Duration;
 import java.util.Collections;
@@ -154,8 +155,6 @@ public final class MultiLease implements Lease {
     }
 
     private CompletionStage<Void> all(Function<Lease, CompletionStage<Void>> operation) {
-        return CompletableFuture.allOf(leases.stream()
-                .map(lease -> operation.apply(lease).toCompletableFuture())
-                .toArray(CompletableFuture<?>[]::new));
+        return Futures.inParts(leases, operation::apply);
     }
 }

@@ -264,11 +264,9 @@ public final class MultiAcquireCall {
     /** Completes the call. Leases that have aged while the others were waited for are renewed first. */
     private void finish() {
         boolean manual = options.renewal() == LeaseOptions.Renewal.MANUAL && held.size() > 1;
-        CompletableFuture<?>[] renewals = held.stream()
-                .filter(hold -> manual || !hasHalfLeft(hold))
-                .map(Hold::renew)
-                .toArray(CompletableFuture<?>[]::new);
-        CompletableFuture.allOf(renewals).whenComplete((done, failure) -> deliver(failure));
+        List<Hold> aged =
+                held.stream().filter(hold -> manual || !hasHalfLeft(hold)).toList();
+        Futures.inParts(aged, Hold::renew).whenComplete((done, failure) -> deliver(failure));
     }
 
     private boolean hasHalfLeft(Hold hold) {

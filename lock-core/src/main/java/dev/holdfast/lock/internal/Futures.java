@@ -3,6 +3,7 @@ package dev.holdfast.lock.internal;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** What every client does with the stages of its store: start them, hand them to callers, wait for them. */
 public final class Futures {
+
+    private static final int PART = 100;
 
     private Futures() {}
 
@@ -29,6 +32,21 @@ public final class Futures {
         } catch (Throwable e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /**
+     * Runs a request for each item, 100 at a time: thousands at once would delay the renewals of other leases, and time
+     * out. After a failure no further part is started.
+     */
+    public static <T> CompletableFuture<Void> inParts(List<T> items, Function<T, CompletionStage<?>> request) {
+        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        for (int from = 0; from < items.size(); from += PART) {
+            List<T> part = items.subList(from, Math.min(from + PART, items.size()));
+            done = done.thenCompose(before -> CompletableFuture.allOf(part.stream()
+                    .map(item -> request.apply(item).toCompletableFuture())
+                    .toArray(CompletableFuture<?>[]::new)));
+        }
+        return done;
     }
 
     /** Completes {@code to} with the result of {@code from}, or with the {@linkplain #cause cause} of its failure. */

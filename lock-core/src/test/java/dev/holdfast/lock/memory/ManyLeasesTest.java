@@ -19,6 +19,7 @@ import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -97,5 +98,20 @@ class ManyLeasesTest {
         assertThat(wire.count(FaultyStore.Verb.ACQUIRE_ALL)).isEqualTo(500);
         assertThat(names).allMatch(name -> lease.lease(name).name().equals(name));
         assertThat(lease.release()).isEqualTo(ReleaseOutcome.RELEASED);
+    }
+
+    @Test
+    void manyManualLeasesAreRenewedInParts() {
+        List<String> names = IntStream.range(0, 250).mapToObj(i -> "row:" + i).toList();
+        wire.fault(FaultyStore.Verb.RENEW, FaultyStore.Fault.HELD_REPLY);
+        CompletableFuture<MultiLease> acquiring =
+                locks.all(names).withOptions(MANUAL).acquireAsync().toCompletableFuture();
+        assertThat(wire.count(FaultyStore.Verb.RENEW)).isEqualTo(100);
+        wire.letGo();
+        assertThat(wire.count(FaultyStore.Verb.RENEW)).isEqualTo(250);
+        CompletableFuture<Void> renewing = acquiring.join().renewAsync().toCompletableFuture();
+        assertThat(wire.count(FaultyStore.Verb.RENEW)).isEqualTo(350);
+        wire.letGo();
+        assertThat(renewing).isCompleted();
     }
 }
