@@ -226,11 +226,11 @@ abstract class TransportContract {
             inFlight = count();
             awaitBlocked("eval");
             server.command("CLIENT", "KILL", "TYPE", "pubsub");
+            eventually(() -> gaps.get() > 0);
         } finally {
             server.command("CLIENT", "UNPAUSE");
         }
         assertThat(join(inFlight)).startsWith("1");
-        eventually(() -> gaps.get() > 0);
         server.command("PUBLISH", "news", "again");
         eventually(() -> heard.contains("again"));
     }

@@ -114,6 +114,17 @@ class CheckedPubSubTest {
     }
 
     @Test
+    void oneLostMessageReplacesNothing() {
+        subscribe();
+        serverOfCommands = "two";
+        int sent = commands.sent;
+        while (commands.sent == sent) time.step();
+        serverOfCommands = "one";
+        time.advance(Duration.ofMinutes(1));
+        assertThat(messages.replaced).isZero();
+    }
+
+    @Test
     void onlyMessagesOfOthersAreHeard() {
         subscribe();
         messages.receive("hello");

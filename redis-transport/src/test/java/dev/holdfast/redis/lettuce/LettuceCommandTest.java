@@ -83,6 +83,23 @@ class LettuceCommandTest {
         assertThat(later.pending().outcome()).isCompletedExceptionally();
     }
 
+    /** With an application's options Lettuce writes its commands again after a reconnect. */
+    @Test
+    void aCommandIsWrittenOnceAndNeverAfterItsTimeout() {
+        LettuceCommand written = sent(pendingCommands);
+        assertThat(encoded(written)).doesNotContain("EVALSHA");
+        assertThat(written.pending().outcome()).isCompletedExceptionally();
+        LettuceCommand queued = command(List.of(), pendingCommands);
+        time.advance(TIMEOUT.multipliedBy(2));
+        assertThat(encoded(queued)).doesNotContain("EVALSHA");
+    }
+
+    private static String encoded(LettuceCommand command) {
+        ByteBuf buffer = Unpooled.buffer(64);
+        command.encode(buffer);
+        return buffer.toString(StandardCharsets.UTF_8);
+    }
+
     @Test
     void argumentsAreEncodedAsLettuceEncodesThem() {
         List<String> words =

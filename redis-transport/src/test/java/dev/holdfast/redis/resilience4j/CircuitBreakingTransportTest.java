@@ -1,5 +1,7 @@
 package dev.holdfast.redis.resilience4j;
 
+import java.util.concurrent.Executor;
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -50,10 +52,22 @@ class CircuitBreakingTransportTest {
         }
 
         @Override
+        public Optional<Executor> writer() {
+            return Optional.of(Runnable::run);
+        }
+
+        @Override
         public void reset() {}
 
         @Override
         public void close() {}
+    }
+
+    /** The breaker lets a release pass where it rejects an acquisition, so the two must not share a command. */
+    @Test
+    void locksShareNoCommandBehindABreaker() {
+        RedisTransport sharing = new Answering(CompletableFuture::new);
+        assertThat(CircuitBreakingTransport.around(sharing, halfOpen()).writer()).isEmpty();
     }
 
     private static CircuitBreaker halfOpen() {
