@@ -528,6 +528,8 @@ public abstract class IdempotencyGuardContract extends NounContract {
         assertThat(join(claims.renew(name, "b", lease))).isEqualTo(new Free());
         assertThat(join(claims.renew(name, "a", lease))).isEqualTo(new Mine(token));
         assertThat(join(claims.complete(name, "b", token, "b", lease))).isInstanceOf(Busy.class);
+        assertThat(join(claims.abandon(name, "b"))).isEqualTo(new Free());
+        assertThat(join(claims.look(name))).as("still the first one's claim").isInstanceOf(Busy.class);
         for (int i = 0; i < 2; i++) assertThat(join(claims.abandon(name, "a"))).isEqualTo(new Free());
         assertThat(claimed("a", lease)).as("a ghost").isEqualTo(new Busy(Duration.ZERO));
         assertThat(join(claims.look(name))).isEqualTo(new Free());

@@ -113,9 +113,9 @@ final class Member {
         return lastFailure == null && doubt == null && store != null;
     }
 
-    /** Whether it sent its list in time and has not failed since. Its votes need not count. */
+    /** Whether it is available, or at least sent its list in time and has not failed since. */
     boolean isResponsive() {
-        return responsive;
+        return responsive || isAvailable();
     }
 
     private void voted() {
