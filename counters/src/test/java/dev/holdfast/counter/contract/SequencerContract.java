@@ -373,7 +373,9 @@ public abstract class SequencerContract extends NounContract {
                         Busy.class, busy -> assertThat(busy.left()).isBetween(Duration.ofSeconds(1), lease));
         assertThat(join(streams.done(stream, "b", 7, lease))).isInstanceOf(Busy.class);
         assertThat(join(streams.release(stream, "b"))).isEqualTo(new Idle(7));
-        assertThat(join(streams.look(stream))).as("still the first one's turn").isInstanceOf(Busy.class);
+        assertThat(join(streams.take(stream, "b", lease)))
+                .as("still the first one's turn")
+                .isInstanceOf(Busy.class);
         for (int i = 0; i < 2; i++)
             assertThat(join(streams.done(stream, "a", 7, lease))).isEqualTo(new Turn(8, first.token(), "eight"));
         for (int i = 0; i < 2; i++)

@@ -1,7 +1,5 @@
 package dev.holdfast.redis.resilience4j;
 
-import java.util.concurrent.Executor;
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,8 +13,10 @@ import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker.State;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -67,7 +67,8 @@ class CircuitBreakingTransportTest {
     @Test
     void locksShareNoCommandBehindABreaker() {
         RedisTransport sharing = new Answering(CompletableFuture::new);
-        assertThat(CircuitBreakingTransport.around(sharing, halfOpen()).writer()).isEmpty();
+        assertThat(CircuitBreakingTransport.around(sharing, halfOpen()).writer())
+                .isEmpty();
     }
 
     private static CircuitBreaker halfOpen() {
