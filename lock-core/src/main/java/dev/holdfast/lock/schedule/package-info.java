@@ -20,9 +20,9 @@
  * <p><b>A timer that counts from its node's start</b> fires at another time on each node. So here every node tries each minute,
  * and the minimum hold is the period: the first try after it runs the job. A run that fails is not repeated before then.
  *
- * <p><b>With a cron schedule</b> all nodes start the job at about the same time. Suppose that node A
- * starts the job at noon and ends it after 5 ms, and that node
- * B's clock is three seconds late. When B starts the job, the lock would be free again, and the job would run twice.
+ * <p><b>With a cron schedule</b> all nodes start the job at about the same time. Suppose that node A starts it at noon and
+ * ends it after 5 ms, and that node B's clock is three seconds late. When B starts the job, the lock would be free again,
+ * and the job would run twice.
  * Therefore the lock stays taken until the minimum hold is over, counted by the server from the moment of the grant.
  *
  * <ul>

@@ -31,6 +31,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
@@ -44,6 +45,7 @@ import org.springframework.context.support.GenericApplicationContext;
 /** The same application on a real server of Spring MVC and of WebFlux. */
 @ParameterizedClass(name = "{0}")
 @ValueSource(strings = {"servlet", "reactive"})
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // reading a stream has no timeout of its own
 class IdempotentTest {
 
     private static final HttpClient CLIENT =
