@@ -1,5 +1,5 @@
 # Alerts on what docs/metrics.md lists. Thresholds are meant for a beginning: 1 s to wait, 5 minutes to hold; change them to what
-# your locks promise. Which series they need: those of LockMeters and MeteredTransport. What to do: docs/runbook.md.
+# your locks promise. Which series they need: those of LockMeters, CounterMeters and MeteredTransport. See docs/runbook.md.
 #
 # They work with scrape intervals of up to a minute, which is Prometheus' default. Prometheus takes the first value of a counter for
 # no rise, but a group's first lease may be lost before its first scrape. So the value of a new counter counts whole:
@@ -48,7 +48,7 @@ groups:
           summary: '{{ $labels.instance }} renews leases of {{ $labels.group }} late'
           description: >-
             A renewal of {{ $labels.kind }} {{ $labels.group }} was sent {{ $value | humanizeDuration }} later than due:
-            {{ $labels.instance }} stood still or its threads are starved. By two thirds of the lease it is lost.
+            {{ $labels.instance }} was paused, or its threads are starved. A delay of two thirds of the lease loses it.
           runbook: docs/runbook.md#holdfastrenewallate
 
       - alert: HoldfastRenewalFailing
@@ -60,10 +60,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'Redis does not answer renewals of {{ $labels.instance }}'
+          summary: 'Renewals of {{ $labels.instance }} fail'
           description: >-
-            In the last 5 minutes about {{ printf "%.0f" $value }} renewals of {{ $labels.kind }} {{ $labels.group }} were not
-            answered. Each is tried again until its lease is over.
+            In the last 5 minutes about {{ printf "%.0f" $value }} renewals of {{ $labels.kind }} {{ $labels.group }} failed.
+            Each is retried until its lease expires.
           runbook: docs/runbook.md#holdfastrenewalfailing
 
       - alert: HoldfastWaitsTooLong
@@ -90,7 +90,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} does not give {{ $labels.group }} back'
+          summary: '{{ $labels.instance }} does not release {{ $labels.group }}'
           description: >-
             {{ $labels.instance }} has held a {{ $labels.kind }} of {{ $labels.group }} for {{ $value | humanizeDuration }},
             and somebody waits for one of them.
@@ -112,7 +112,7 @@ groups:
       # time the answers of before would outweigh the failures.
       - alert: HoldfastRedisUnreachable
         expr: |
-          sum by (job, instance) (irate(holdfast_redis_failures_total{kind=~"unavailable|unknown"}[5m]))
+          sum by (job, instance) (irate(holdfast_redis_failures_total{kind=~"unavailable|unknown|unsent"}[5m]))
             > sum by (job, instance) (irate(holdfast_redis_roundtrip_seconds_count[5m]))
         for: 2m
         labels:
@@ -124,13 +124,59 @@ groups:
             can be acquired there, and what it holds is lost when the leases are over.
           runbook: docs/runbook.md#holdfastredisunreachable
 
+      # A refusal does not go away by itself, so one is enough.
+      - alert: HoldfastRedisRefusing
+        expr: |
+          sum by (job, instance) (
+            (holdfast_redis_failures_total{kind="refused"} unless count_over_time(holdfast_redis_failures_total[1h] offset 5m))
+              or increase(holdfast_redis_failures_total{kind="refused"}[5m])
+          ) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Redis refuses commands of {{ $labels.instance }}'
+          description: >-
+            In the last 5 minutes Redis refused about {{ printf "%.0f" $value }} commands of {{ $labels.instance }}: it is out of
+            memory, an ACL permission is missing, the password is wrong, or a key has the wrong type.
+          runbook: docs/runbook.md#holdfastredisrefusing
+
+      # What callers see, whatever the cause: other commands may succeed meanwhile. A timeout is no failure.
+      - alert: HoldfastCallsFailing
+        expr: |
+          sum by (job, instance, kind, group) (
+            (
+              holdfast_lock_acquire_seconds_count{outcome=~"unavailable|unknown|failed"}
+                unless count_over_time(holdfast_lock_acquire_seconds_count[1h] offset 5m)
+            ) or increase(holdfast_lock_acquire_seconds_count{outcome=~"unavailable|unknown|failed"}[5m])
+          ) > (
+            sum by (job, instance, kind, group) (increase(holdfast_lock_acquire_seconds_count{outcome=~"acquired|timeout"}[5m]))
+              or 0 * sum by (job, instance, kind, group) (holdfast_lock_acquire_seconds_count)
+          )
+          or
+          sum by (job, instance, group) (
+            (holdfast_counter_failed_total unless count_over_time(holdfast_counter_failed_total[1h] offset 5m))
+              or increase(holdfast_counter_failed_total[5m])
+          ) > (
+            sum by (job, instance, group) (increase(holdfast_counter_combined_calls_sum[5m]))
+              or 0 * sum by (job, instance, group) (holdfast_counter_failed_total)
+          )
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Most calls of {{ $labels.instance }} for {{ $labels.group }} fail'
+          description: >-
+            In the last 5 minutes about {{ printf "%.0f" $value }} calls of {{ $labels.instance }} for {{ $labels.group }} ended
+            with an exception, more than succeeded.
+          runbook: docs/runbook.md#holdfastcallsfailing
+
       - alert: HoldfastStreamStands
         expr: |
           max by (job, group) (holdfast_sequencer_standing_seconds_max) > 60
         labels:
           severity: warning
         annotations:
-          summary: 'A stream of {{ $labels.group }} stands still'
+          summary: 'A stream of {{ $labels.group }} is stalled'
           description: >-
             Events of {{ $labels.group }} have waited for {{ $value | humanizeDuration }} for an earlier one, which is missing or
             cannot be handled.
@@ -147,6 +193,6 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} forgets leases of {{ $labels.group }}'
           description: >-
-            In the last hour about {{ printf "%.0f" $value }} leases of {{ $labels.kind }} {{ $labels.group }} became garbage
-            without having been given back: others had to wait until they were over.
+            In the last hour about {{ printf "%.0f" $value }} leases of {{ $labels.kind }} {{ $labels.group }} were garbage collected
+            without a release: others had to wait until they expired.
           runbook: docs/runbook.md#holdfastleaseabandoned

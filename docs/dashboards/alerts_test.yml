@@ -158,10 +158,43 @@ tests:
     promql_expr_test:
       - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         eval_time: 1m
+        exp_samples:
+          - labels: '{alertname="HoldfastRedisRefusing", instance="b"}'
+            value: 1
       - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         eval_time: 5m
         exp_samples:
+          - labels: '{alertname="HoldfastRedisRefusing", instance="b"}'
+            value: 1
           - labels: '{alertname="HoldfastRedisUnreachable", instance="a"}'
+            value: 1
+
+  - name: most calls fail for orders and all for views, one in ten for prices, and those for stock only time out
+    interval: 30s
+    input_series:
+      - series: 'holdfast_lock_acquire_seconds_count{job="shop", instance="a", kind="lock", group="orders", outcome="unavailable"}'
+        values: '0+6x40'
+      - series: 'holdfast_lock_acquire_seconds_count{job="shop", instance="a", kind="lock", group="orders", outcome="acquired"}'
+        values: '0+4x40'
+      - series: 'holdfast_lock_acquire_seconds_count{job="shop", instance="a", kind="lock", group="prices", outcome="unknown"}'
+        values: '0+1x40'
+      - series: 'holdfast_lock_acquire_seconds_count{job="shop", instance="a", kind="lock", group="prices", outcome="acquired"}'
+        values: '0+9x40'
+      - series: 'holdfast_lock_acquire_seconds_count{job="shop", instance="a", kind="lock", group="stock", outcome="timeout"}'
+        values: '0+9x40'
+      - series: 'holdfast_counter_failed_total{job="shop", instance="a", group="views", kind="unknown"}'
+        values: '0+9x40'
+      - series: 'holdfast_counter_failed_total{job="shop", instance="a", group="prices", kind="unknown"}'
+        values: '0+1x40'
+      - series: 'holdfast_counter_combined_calls_sum{job="shop", instance="a", group="prices"}'
+        values: '0+9x40'
+    promql_expr_test:
+      - expr: count by (alertname, group) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - labels: '{alertname="HoldfastCallsFailing", group="orders"}'
+            value: 1
+          - labels: '{alertname="HoldfastCallsFailing", group="views"}'
             value: 1
 
   - name: a stream of orders stands, and one of users has a short pause

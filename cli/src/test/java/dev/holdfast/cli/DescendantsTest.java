@@ -111,16 +111,16 @@ class DescendantsTest {
         assertThat(run.output()).contains("has left " + scripts.pid("daemon.pid"), "running without the lock");
     }
 
-    /** The lease leaves a grace period of one second at most, and the cleanup takes longer. */
+    /** The lease leaves a grace period of two seconds at most, and the cleanup takes longer. */
     @ParameterizedTest
     @ValueSource(strings = {"TERM", "--yield"})
     void aCleanupThatATrapStartsHasItsTimeWhileTheLeaseIsRenewed(String how) throws Exception {
-        scripts.script("cleanup", "sleep 1.5; echo $$ >cleanup.pid\n" + UNTIL_GO + "; echo flushed >ended");
+        scripts.script("cleanup", "sleep 2.5; echo $$ >cleanup.pid\n" + UNTIL_GO + "; echo flushed >ended");
         scripts.script("service", "trap './cleanup & exit' TERM; echo $$ >service.pid\n" + UNTIL_GO);
         String line = "cd . && ./service >log 2>&1";
         Invocation run = how.equals("TERM")
-                ? scripts.run("--lease", "3s", "job", "-c", line)
-                : scripts.run("--lease", "3s", "--yield", "--grace", "10m", "job", "-c", line);
+                ? scripts.run("--lease", "6s", "job", "-c", line)
+                : scripts.run("--lease", "6s", "--yield", "--grace", "10m", "job", "-c", line);
         scripts.pid("service.pid");
         if (how.equals("TERM")) run.terminate();
         else Output.of("release", "--redis", server.uri(), "job", "--by", "test", "--ask", "1ms");
@@ -133,7 +133,8 @@ class DescendantsTest {
 
     @Test
     void whatATrapStartsIsKilledAfterTheGracePeriodAndThatIsReported() throws Exception {
-        scripts.script("service", "trap './worker late & exit' TERM; echo $$ >service.pid\n" + UNTIL_GO);
+        scripts.script(
+                "service", "trap './worker ignored & echo $! >late; exit' TERM; echo $$ >service.pid\n" + UNTIL_GO);
         Invocation run = scripts.run("--grace", "1s", "job", "--", "./service");
         scripts.pid("service.pid");
         run.terminate();

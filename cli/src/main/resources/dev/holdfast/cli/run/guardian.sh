@@ -9,7 +9,9 @@
 #   kill SIGNAL PID...
 #   done                       the command has ended
 # Its first line of output says whether env can unblock signals.
-trap '' HUP INT QUIT TERM TSTP USR1 USR2 PIPE
+trap '' HUP INT QUIT TERM TSTP USR1 USR2
+# The name of a process need not be valid in the caller's locale.
+export LC_ALL=C
 if env --default-signal=QUIT true 2>/dev/null; then echo yes; else echo no; fi
 exec 3>&2 >/dev/null 2>&1
 sleep 0.01 && fractions=yes || fractions=
@@ -90,20 +92,20 @@ end() {
 # Ends the command later. A process of its own does that: this shell waits for holdfast, which may be stalled.
 end_later() {
   nap=
-  trap '[ -z "$nap" ] || { kill -s KILL "$nap"; wait "$nap"; }; exit' ALRM
+  trap '[ -z "$nap" ] || { kill -s KILL "$nap"; wait "$nap"; }; exit' PIPE
   seconds "$1"
   sleep "$seconds" 3>&- &
   nap=$!
   wait "$nap" || exit
-  trap '' ALRM
+  trap '' PIPE
   # If somebody has killed this shell, holdfast has started another one.
   kill -s 0 $$ && end "$2"
 }
 
-# Waits if the command is being ended just now.
+# Cancels the timer, or waits if it is ending the command just now. A child of the JVM never inherits PIPE as ignored.
 forget() {
   [ -n "$timer" ] || return 0
-  kill -s ALRM "$timer"
+  kill -s PIPE "$timer"
   wait "$timer"
   timer=
 }

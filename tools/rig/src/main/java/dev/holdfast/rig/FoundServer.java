@@ -43,6 +43,11 @@ public record FoundServer(Path path, boolean isEngine, String origin) {
         return FOUND.computeIfAbsent("postgres", FoundServer::search);
     }
 
+    /** Finds the {@code promtool} of Prometheus. */
+    public static FoundServer promtool() {
+        return FOUND.computeIfAbsent("promtool", FoundServer::search);
+    }
+
     private static FoundServer search(String what) {
         try (InputStream in = Objects.requireNonNull(FoundServer.class.getResourceAsStream("find-server.sh"))) {
             Path folder = ScratchFolder.create("search");

@@ -3,7 +3,7 @@
 #
 #   sh find-server.sh WHAT DIRECTORY
 #
-#   WHAT        redis; redis-program, where a container does not do; or postgres, whose program is initdb
+#   WHAT        redis; redis-program, where a container does not do; postgres, whose program is initdb; or promtool
 #   DIRECTORY   where fetched packages are kept
 #
 # Prints "program PATH", or "engine PATH" for a docker or podman command, and says on standard error which it took.
@@ -14,6 +14,7 @@ what=$1
 case $what in
   redis | redis-program) title='Redis 7.0 or later' name=redis program=redis-server deb=redis-tools conda=redis-server ;;
   postgres) title=PostgreSQL name=postgresql program=initdb deb=postgresql conda=postgresql ;;
+  promtool) title=promtool name=prometheus program=promtool deb=prometheus conda=prometheus ;;
   *) echo "find-server: no such server: $what" >&2 && exit 2 ;;
 esac
 case $2 in /*) home=$2/$name ;; *) home=$PWD/$2/$name ;; esac
@@ -25,6 +26,8 @@ works() {
   [ -x "$1" ] || return 1
   if [ $name = redis ]; then
     "$1" --version 2>/dev/null | grep -Eq ' v=([7-9]|[1-9][0-9])\.'
+  elif [ $name = prometheus ]; then
+    "$1" --version >/dev/null 2>&1
   elif [ "$(id -u)" = 0 ]; then
     # PostgreSQL refuses root, so tests run it as nobody.
     setpriv --reuid=nobody --clear-groups env "${1%/*}/postgres" --version >/dev/null 2>&1
@@ -53,7 +56,7 @@ installed() {
   done
   set +f
   # Debian keeps PostgreSQL off the PATH.
-  [ $name = redis ] || for each in /usr/lib/postgresql/*/bin/initdb; do take "$each" 'as installed'; done
+  [ $name != postgresql ] || for each in /usr/lib/postgresql/*/bin/initdb; do take "$each" 'as installed'; done
 }
 
 engine() {
@@ -94,6 +97,8 @@ unpack() (
   if [ $name = redis ]; then
     # One executable, which looks at the name that it is called by.
     ln -sf redis-check-rdb root/usr/bin/redis-server && wrap redis-server root/usr/bin/redis-server
+  elif [ $name = prometheus ]; then
+    wrap promtool root/usr/bin/promtool
   else
     wrap postgres root/usr/lib/postgresql/*/bin/postgres && wrap initdb root/usr/lib/postgresql/*/bin/initdb
   fi
@@ -124,6 +129,7 @@ install_command() {
   if [ "$(uname)" = Darwin ]; then echo "brew install $name"
   elif [ $name = redis ] && [ -d "$home/apt/root" ]; then echo "micromamba create -p ~/redis -c conda-forge $conda, with ~/redis/bin on the PATH"
   elif has apt-get; then echo "sudo apt-get install $conda"
+  elif [ $name = prometheus ]; then echo "it comes with Prometheus"
   elif has dnf; then echo "sudo dnf install $([ $name = redis ] && echo valkey || echo postgresql-server)"
   elif has pacman; then echo "sudo pacman -S $([ $name = redis ] && echo valkey || echo postgresql)"
   elif has zypper; then echo "sudo zypper install $([ $name = redis ] && echo redis || echo postgresql-server)"

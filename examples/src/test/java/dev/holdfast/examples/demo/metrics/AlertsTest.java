@@ -48,7 +48,7 @@ final class AlertsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"check rules alerts.yml", "test rules alerts_test.yml", "check config compose/prometheus.yml"})
-    @Timeout(60)
+    @Timeout(180)
     void promtoolIsContent(String arguments) throws Exception {
         Promtool.isContent(Dashboard.DIRECTORY, arguments);
     }

@@ -70,6 +70,29 @@ final class DashboardTest {
     }
 
     @Test
+    void aPercentileIsNamedAsOperatorsKnowIt() {
+        Pattern quantile = Pattern.compile("histogram_quantile\\(0\\.(\\d+)");
+        assertThat(dashboard.charts())
+                .allSatisfy(panel -> Dashboard.objects(panel, "targets")
+                        .forEach(target -> quantile.matcher(text(target, "expr"))
+                                .results()
+                                .forEach(found -> assertThat(text(panel, "title") + text(target, "legendFormat"))
+                                        .contains("p" + (found.group(1) + "0").substring(0, 2)))));
+    }
+
+    @Test
+    void theRunbookNamesPanelsThatExist() throws IOException {
+        String runbook = Files.readString(Dashboard.DIRECTORY.resolve("../runbook.md"));
+        assertThat(Pattern.compile("\"([A-Zp][^\"]+)\"")
+                        .matcher(runbook)
+                        .results()
+                        .map(found -> found.group(1)))
+                .isNotEmpty()
+                .isSubsetOf(
+                        dashboard.charts().map(panel -> text(panel, "title")).toList());
+    }
+
+    @Test
     void rowsAreThoseOfTheQuestions() {
         assertThat(dashboard.panels())
                 .filteredOn(panel -> text(panel, "type").equals(ROW))

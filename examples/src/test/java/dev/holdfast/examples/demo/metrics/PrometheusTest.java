@@ -149,6 +149,8 @@ final class PrometheusTest {
         eventually(
                 "a session that Redis forgot",
                 () -> prometheus.has("increase(holdfast_counter_sessions_lost_total[1m])"));
+        tell(redis, "CONFIG SET maxmemory 1");
+        eventually("Redis refuses", () -> prometheus.has("holdfast_redis_failures_total{kind='refused'}"));
         redis.close();
         eventually("renewals fail", () -> prometheus.has("increase(holdfast_lock_renewal_failures_total[1m])"));
         eventually("buffers are full", () -> prometheus.has("increase(holdfast_counter_flushes_failed_total[1m])"));

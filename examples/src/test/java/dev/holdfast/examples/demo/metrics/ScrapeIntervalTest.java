@@ -84,6 +84,8 @@ final class ScrapeIntervalTest {
     private static Stream<Situation> firstEvents() {
         return Map.of(
                         "HoldfastLeaseLost", "holdfast_lock_lost_total",
+                        "HoldfastRedisRefusing", "holdfast_redis_failures_total{job='shop', kind='refused'}",
+                        "HoldfastCallsFailing", "holdfast_lock_acquire_seconds_count{job='shop', outcome='unknown'}",
                         "HoldfastStaleWriteRefused", "holdfast_fence_refused_total",
                         "HoldfastRenewalFailing", "holdfast_lock_renewal_failures_total",
                         "HoldfastLeaseAbandoned", "holdfast_lock_abandoned_total")
