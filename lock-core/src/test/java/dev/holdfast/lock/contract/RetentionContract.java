@@ -11,6 +11,7 @@ import dev.holdfast.lock.inspect.Inspector;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.testing.FaultyStore.Fault;
 import dev.holdfast.lock.testing.FaultyStore.Verb;
+import dev.holdfast.lock.testing.VirtualTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -60,9 +61,10 @@ public abstract class RetentionContract extends Contract {
         long token = lastOf(10_000, peer);
         LockLease other = await(peer().lock(name, renewed()).acquireAsync());
         assertThat(other.fencingToken()).isGreaterThan(token);
-        // One grant alone has tokens for 256 holds. If more are reserved too late, the lock is acquired anew.
-        assertThat(peer.wire().count(Verb.ACQUIRE) + peer.wire().count(Verb.YIELD))
-                .isLessThan(10_000 / 256);
+        // One grant alone has tokens for 256 holds. In real time, more may be reserved too late, and it acquires anew.
+        if (fixture.time() instanceof VirtualTime)
+            assertThat(peer.wire().count(Verb.ACQUIRE) + peer.wire().count(Verb.YIELD))
+                    .isLessThan(10);
     }
 
     @Test
