@@ -23,6 +23,9 @@ public abstract class HostedMatrix {
     private static final String INSPECTION =
             "RedisContracts\\$(Inspection|Deadlock|ForceRelease|Names|YieldRequest|ObservedLeader) .*";
 
+    /** Need a command that another service refuses within scripts: docs/hosted.md says so. */
+    private static final String REGIONS = "RedisRegional\\w*Test.*";
+
     @TestFactory
     List<DynamicNode> services() throws IOException, URISyntaxException {
         List<DynamicNode> services = new ArrayList<>();
@@ -32,6 +35,8 @@ public abstract class HostedMatrix {
                     ClusterMatrix.contracts(getClass(), service.name(), service.name(), ClientLibrary.LETTUCE);
             if (service == Service.SERVERLESS)
                 contracts.removeIf(each -> each.getDisplayName().matches(INSPECTION));
+            if (service == Service.ENTERPRISE)
+                contracts.removeIf(each -> each.getDisplayName().matches(REGIONS));
             services.add(DynamicContainer.dynamicContainer(service.name(), contracts));
         }
         return services;
