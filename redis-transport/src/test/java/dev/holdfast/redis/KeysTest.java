@@ -7,6 +7,7 @@ import dev.holdfast.lock.spi.Check;
 import dev.holdfast.redis.testing.FuzzedNames;
 import dev.holdfast.redis.testing.RedisServer;
 import io.lettuce.core.cluster.SlotHash;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,7 +84,9 @@ class KeysTest {
                 String key = Keys.of(name, kind);
                 assertThat(names.merge(key, name, (one, other) -> one)).isEqualTo(name);
                 assertThat(Keys.nameOf(key)).isEqualTo(name);
-                assertThat(SlotHash.getSlot(key)).as("the slot of %s", key).isEqualTo(slot);
+                assertThat(SlotHash.getSlot(key.getBytes(StandardCharsets.UTF_8)))
+                        .as("the slot of %s", key)
+                        .isEqualTo(slot);
             }
         });
     }

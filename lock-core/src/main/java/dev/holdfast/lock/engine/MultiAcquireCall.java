@@ -220,7 +220,8 @@ public final class MultiAcquireCall {
                         RetryingRelease.leaveAgain(client, names.get(i), owners.get(i), StoreLease.longest(options)))
                 .toList();
         CompletableFuture.allOf(undone.toArray(CompletableFuture<?>[]::new)).thenRun(() -> {
-            boolean unanswered = undone.stream().anyMatch(each -> each.join() == ReleaseOutcome.UNKNOWN);
+            boolean unanswered =
+                    undone.stream().anyMatch(each -> each.getNow(ReleaseOutcome.UNKNOWN) == ReleaseOutcome.UNKNOWN);
             if (unanswered && sent.elapsed(client.time) >= client.patience.toNanos()) fail(failure);
             else takeOne();
         });

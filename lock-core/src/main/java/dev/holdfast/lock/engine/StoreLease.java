@@ -66,6 +66,9 @@ final class StoreLease implements Runnable {
     /** Longest time for which a lease is handed over locally, so that other clients get their turn. */
     private static final long LONGEST_TURN = Duration.ofMillis(12).toNanos();
 
+    /** Longest pause after a failed revalidation. The pub/sub connection may be back before the one for commands. */
+    private static final long REVALIDATION_RETRY = Duration.ofSeconds(1).toNanos();
+
     /** A renewal may be sent early by the lease divided by this, to share a batch with others. */
     private static final int MAX_EARLY_SHARE = 256;
 
@@ -113,6 +116,9 @@ final class StoreLease implements Runnable {
 
     private TimerQueue.@Nullable Timer retentionTimer;
     private boolean ended;
+
+    /** Whether the store has not confirmed the lease since the last reconnect or eviction. */
+    private boolean inDoubt;
 
     /** Whether no caller ever received it. The minimum hold does not apply then. */
     private boolean unused;
@@ -408,6 +414,7 @@ final class StoreLease implements Runnable {
     void confirm(boolean newId, List<Runnable> actions) {
         // A conversion asks anyway.
         if (reserved) return;
+        inDoubt = true;
         OwnerIds known = ids;
         if (newId) ids = (known == null ? OwnerIds.of(owner) : known).with(client.successorOf(owner));
         revalidate(client.time.nanos(), actions);
@@ -468,6 +475,8 @@ final class StoreLease implements Runnable {
             @Nullable Throwable failure,
             List<Runnable> actions) {
         if (failure != null) {
+            if (inDoubt && REVALIDATION_RETRY < options.duration().toNanos() / 10)
+                setRenewalTimer(client.time.nanos() + REVALIDATION_RETRY);
             Throwable cause = Futures.cause(failure);
             actions.add(() -> client.tellLater(listener -> listener.renewalFailed(resource.subject(), cause)));
         } else if (Boolean.TRUE.equals(held)) {
@@ -475,7 +484,8 @@ final class StoreLease implements Runnable {
             confirmOwner(request.next());
             Deadline later = sent.plus(request.lease());
             if (later.isAfter(deadline())) setDeadline(later);
-            if (!isChangingOwner()) schedule(sent.nanos());
+            inDoubt = isChangingOwner();
+            if (!inDoubt) schedule(sent.nanos());
         } else if (!reserved) {
             resource.lose(this, LossCause.REFUSED, actions);
         }
@@ -531,7 +541,7 @@ final class StoreLease implements Runnable {
             resource.loseExpired(actions);
             if (ended) return;
             for (Hold hold : holds) hold.checkAbandoned(actions);
-            if (isChangingOwner() || renewsItself(client.time.nanos())) revalidate(timer.due(), actions);
+            if (inDoubt || renewsItself(client.time.nanos())) revalidate(timer.due(), actions);
             else setTimer(end, 0);
         });
     }

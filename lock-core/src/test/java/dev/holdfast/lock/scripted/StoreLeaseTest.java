@@ -271,6 +271,16 @@ class StoreLeaseTest extends Scripted {
     }
 
     @Test
+    void aRevalidationThatFindsNoConnectionIsRetriedAfterASecond() {
+        LockLease lease = held(MANUAL.withDuration(Duration.ofHours(1)), 5);
+        store.resumed();
+        store.next("renew").turnedAway();
+        after(millis(1000));
+        store.next("renew").is(false);
+        assertThat(isLost(lease, LossCause.REFUSED)).isTrue();
+    }
+
+    @Test
     void formerOwnerIdsAreForgottenALeaseAfterTheirReplacement() {
         store.replacesOwners = true;
         LockLease lease = held(AUTOMATIC, 5);

@@ -39,5 +39,5 @@ else
   held = weight(redis.call('ZRANGE', KEYS[1], #gone, '-1'))
 end
 local sized = size and size ~= '0'
-return {sized and size or ARGV[1], held, redis.call('ZCARD', KEYS[4]), known and '1' or '0',
-  sized and first ~= '0' and size .. ' ' .. first or '', ARGV[3]}
+local waiting = redis.call('ZCARD', KEYS[4])
+return {sized and size or ARGV[1], held, waiting, known and '1' or '0', sized and first ~= '0' and size .. ' ' .. first or '', ARGV[3]}
