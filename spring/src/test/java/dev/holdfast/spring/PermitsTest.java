@@ -137,12 +137,12 @@ class PermitsTest {
                 assertThat(calls(old)).isEqualTo(2);
             }
             try (AnnotationConfigApplicationContext next = instance(server, 3)) {
-                server.command("FLUSHALL"); // With the data goes the memory of earlier sizes.
+                server.command("FLUSHALL"); // Open clients restore the size that they saw last.
                 assertThat(calls(next)).isEqualTo(3);
                 assertThat(next.getBean(Limited.class).ask(1).block()).isEqualTo("answer");
                 assertThat(old.getBean(Limited.class).ask(1).block()).isEqualTo("answer");
-                assertThat(calls(old)).isEqualTo(2);
-                assertThat(calls(next)).isEqualTo(2);
+                assertThat(calls(old)).isEqualTo(3);
+                assertThat(calls(next)).isEqualTo(3);
             }
         }
     }
