@@ -148,8 +148,9 @@ class RunTest {
         assertThat(isHeld("job")).isTrue();
         Files.createFile(directory.resolve("go"));
         assertThat(run.exitCode()).isEqualTo(9);
-        assertThat(ProcessHandle.of(child).map(ProcessHandle::isAlive).orElse(false))
-                .isFalse();
+        // A zombie counts as alive until init has reaped it, but has no command any more.
+        assertThat(ProcessHandle.of(child).flatMap(process -> process.info().command()))
+                .isEmpty();
         assertThat(isHeld("job")).isFalse();
     }
 

@@ -81,6 +81,8 @@ final class WorkerFaults implements Page.Buttons {
         String name = "killed while holding";
         if (runState.running() < 2) return leftOut(name);
         Member victim = runningOnes().get(0);
+        // Holds take a millisecond, and the orders may run out before one is caught.
+        victim.jvm().send(new Cling(true));
         Optional<Holding> hold = caught(victim, () -> holds(victim).stream().findFirst());
         if (hold.isEmpty()) return new Finding(name, false, victim + " was not caught holding a lock");
         String locks = Text.count(holds(victim).size(), "lock");

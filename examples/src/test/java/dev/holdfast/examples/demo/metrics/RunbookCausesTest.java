@@ -99,7 +99,7 @@ final class RunbookCausesTest {
                 cause("the circuit breaker is open", RunbookCausesTest::openBreaker, UNREACHABLE, CALLS_FAILING),
                 cause("Redis is out of memory", failing("CONFIG SET maxmemory 1"), REFUSING, CALLS_FAILING),
                 cause("an ACL permission is missing", failing("ACL SETUSER default -evalsha -eval"), REFUSING),
-                cause("the password has changed", failing(RunbookCausesTest::changePassword), REFUSING),
+                cause("the password has changed", failing(RunbookCausesTest::changePassword, "NOAUTH"), REFUSING),
                 cause("a counter meets a full server", RunbookCausesTest::fullForCounter, REFUSING, CALLS_FAILING),
                 cause("a key has the wrong type", failing("MSET holdfast:{orders:2}:queue x"), REFUSING),
                 cause("the server has become a replica", failing(RunbookCausesTest::demote), CALLS_FAILING),
@@ -200,12 +200,26 @@ final class RunbookCausesTest {
                 in -> assertThat(in.redis.command(command.split(" ", -1))).isEqualTo("OK"));
     }
 
+    /** The exception of an acquisition, as text; empty if there is none. */
+    private static String failureOf(Holdfast holdfast) throws InterruptedException {
+        try {
+            holdfast.lock("orders:2").acquire().close();
+            return "";
+        } catch (HoldfastException e) {
+            return e.toString();
+        }
+    }
+
     private static Script failing(Fault fault) {
+        return failing(fault, "Exception");
+    }
+
+    private static Script failing(Fault fault, String message) {
         return in -> {
             Holdfast holdfast = in.connect();
             fault.cause(in);
-            // The first failure may be that of a connection that is just closing.
-            in.failing(holdfast);
+            // The fault may take effect later, and the first failure may be that of a connection that is just closing.
+            until(() -> failureOf(holdfast).contains(message));
             in.begin();
             return in.failing(holdfast);
         };
