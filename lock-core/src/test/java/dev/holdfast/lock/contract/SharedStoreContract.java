@@ -70,7 +70,8 @@ public abstract class SharedStoreContract extends Contract {
 
     private void hears(OwnerId... owners) {
         fixture.eventually("so many are told", () -> notified.size() >= owners.length);
-        assertThat(notified).containsExactly(owners);
+        // Notifications on different channels arrive in any order.
+        assertThat(notified).containsExactlyInAnyOrder(owners);
     }
 
     @ParameterizedTest
