@@ -54,7 +54,8 @@ class RedisHostedTest {
                 LockLease held = one.lock("job", LONG).acquire();
                 CompletableFuture<LockLease> waiting =
                         two.lock("job", LONG).acquireAsync().toCompletableFuture();
-                TimeUnit.MILLISECONDS.sleep(50);
+                // Past the waiter's first poll, which could find the lock free before the notification arrives.
+                TimeUnit.MILLISECONDS.sleep(200);
                 assertThat(waiting).isNotDone();
                 held.close();
                 LockLease next = waiting.get(20, TimeUnit.SECONDS);
