@@ -139,7 +139,8 @@ public abstract class LockListenerContract extends Contract {
     void aGrantByMessageIsReported() {
         LockLease lease = peer().take(name, manual());
         CompletionStage<LockLease> next = listened().lock(name, manual()).acquireAsync();
-        fixture.passes(leases(0.01));
+        // Between two polls, either of which could find the lock free first.
+        fixture.passes(leases(0.15));
         lease.close();
         await(next);
         fixture.eventually("both are heard", () -> heard.events.contains("acquired MESSAGE"));
