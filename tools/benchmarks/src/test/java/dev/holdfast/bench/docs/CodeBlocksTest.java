@@ -37,7 +37,7 @@ final class CodeBlocksTest {
     private static final Set<String> ELSEWHERE = Set.of("README.md", "races.md", "testing.md");
 
     /** Pages that show the code of an example, which is compiled and run there. */
-    private static final Set<String> OF_EXAMPLES = Set.of("frameworks.md", "jobs.md", "kafka.md");
+    private static final Set<String> OF_EXAMPLES = Set.of("demo.md", "frameworks.md", "jobs.md", "kafka.md");
 
     private static final Pattern JAVA = Pattern.compile("^```java\n(.*?)^```", Pattern.DOTALL | Pattern.MULTILINE);
 
