@@ -51,6 +51,7 @@ final class CodeBlocksTest {
             import dev.holdfast.counter.idempotency.*;
             import dev.holdfast.counter.micrometer.*;
             import dev.holdfast.counter.rate.*;
+            import dev.holdfast.counter.region.*;
             import dev.holdfast.counter.sequence.*;
             import dev.holdfast.counter.version.*;
             import dev.holdfast.counter.window.*;
@@ -86,7 +87,7 @@ final class CodeBlocksTest {
             import redis.clients.jedis.DefaultJedisClientConfig;
             import redis.clients.jedis.JedisClientConfig;
             abstract class %s {
-                Holdfast holdfast;
+                Holdfast holdfast, america;
                 DistributedLock lock;
                 RedisTransport connection;
                 MeterRegistry registry;
