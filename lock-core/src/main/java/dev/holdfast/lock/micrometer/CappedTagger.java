@@ -13,11 +13,13 @@ final class CappedTagger implements NameTagger {
 
     private final NameTagger tagger;
     private final int maxValues;
+    private final String what;
     private final ReentrantLock mutex = new ReentrantLock();
     private final Map<String, String> values = new HashMap<>();
     private boolean full;
 
-    CappedTagger(NameTagger tagger, int maxValues) {
+    CappedTagger(NameTagger tagger, int maxValues, String what) {
+        this.what = what;
         this.tagger = tagger;
         this.maxValues = maxValues;
     }
@@ -43,11 +45,12 @@ final class CappedTagger implements NameTagger {
         if (first)
             LOG.log(
                     Level.WARNING,
-                    "{0} groups of names have meters of their own; {1} and all further ones are counted as {2}."
+                    "{0} {3} have meters of their own; {1} and all further ones are counted as {2}."
                             + " A NameTagger would make fewer groups of them",
                     maxValues,
                     value,
-                    OTHER);
+                    OTHER,
+                    what);
         return OTHER;
     }
 

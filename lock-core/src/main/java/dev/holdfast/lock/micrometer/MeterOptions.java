@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.Tags;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The options of meters: how names are grouped, and which tags and histogram buckets there are. Immutable. */
 @SuppressWarnings("exports") // whoever has a registry reads its module
@@ -34,15 +35,18 @@ public final class MeterOptions {
             .toList();
 
     private static final MeterOptions DEFAULTS =
-            new MeterOptions(NameTagger.beforeColon(), DEFAULT_MOST_GROUPS, OBJECTIVES, false, Tags.empty());
+            new MeterOptions(null, DEFAULT_MOST_GROUPS, OBJECTIVES, false, Tags.empty());
 
-    private final NameTagger tagger;
+    /** Null for the default, which has state and so is created for each use. */
+    private final @Nullable NameTagger tagger;
+
     private final int mostGroups;
     private final List<Duration> objectives;
     private final boolean histogram;
     private final Tags tags;
 
-    private MeterOptions(NameTagger tagger, int mostGroups, List<Duration> objectives, boolean histogram, Tags tags) {
+    private MeterOptions(
+            @Nullable NameTagger tagger, int mostGroups, List<Duration> objectives, boolean histogram, Tags tags) {
         this.tagger = tagger;
         this.mostGroups = mostGroups;
         this.objectives = objectives;
@@ -52,7 +56,8 @@ public final class MeterOptions {
 
     /**
      * {@return the defaults: a name's group is the part before its first colon, with at most 100 groups; timers have
-     * twelve buckets from 100 µs to 30 s}
+     * twelve buckets from 100 µs to 30 s} A name without a colon is its own group. Names with a digit and no colon, such
+     * as {@code order-42}, get a fifth of the groups (at least 20), unless a {@linkplain #withTagger tagger} is set.
      */
     public static MeterOptions defaults() {
         return DEFAULTS;
@@ -117,7 +122,7 @@ public final class MeterOptions {
 
     /** {@return a new tagger with the grouping and the limit of these options} It has not counted any group yet. */
     public NameTagger cappedTagger() {
-        return tagger.capped(mostGroups);
+        return (tagger != null ? tagger : new DefaultTagger(mostGroups)).capped(mostGroups);
     }
 
     Duration[] objectives() {

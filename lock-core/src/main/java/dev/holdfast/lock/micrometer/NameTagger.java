@@ -23,7 +23,7 @@ public interface NameTagger {
     /**
      * Groups names by the part before the first colon; a name without a colon is its own group.
      *
-     * @return the default tagger
+     * @return the default grouping, without the limits of {@link MeterOptions#defaults()}
      */
     static NameTagger beforeColon() {
         return name -> {
@@ -41,6 +41,6 @@ public interface NameTagger {
      * @return a tagger with a limited number of results
      */
     default NameTagger capped(int most) {
-        return new CappedTagger(this, Check.range("most", most, 1, 1_000_000));
+        return new CappedTagger(this, Check.range("most", most, 1, 1_000_000), "groups of names");
     }
 }

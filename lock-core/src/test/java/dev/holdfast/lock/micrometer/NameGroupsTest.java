@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Many names are mapped to few groups. */
@@ -32,6 +33,24 @@ class NameGroupsTest {
         assertThat(made).containsExactly("name 0", "name 1", "name 2", "other");
         assertThat(groups.all()).hasSize(4);
         assertThat(groups.names()).isPositive().isLessThanOrEqualTo(4096);
+    }
+
+    @Test
+    void idsWithoutAColonDoNotUseUpTheGroups() {
+        NameTagger tagger = MeterOptions.defaults().cappedTagger();
+        assertThat(tagger.tag("s3-sync")).isEqualTo("s3-sync");
+        Set<String> groups = new HashSet<>();
+        for (int i = 0; i < 1000; i++) groups.add(tagger.tag("order-" + i));
+        assertThat(groups).hasSize(20).contains("other");
+        assertThat(Stream.of("report", "s3-sync", "invoices:7", "v2:7").map(tagger::tag))
+                .containsExactly("report", "s3-sync", "invoices", "v2");
+    }
+
+    @Test
+    void aTaggerThatWasSetMayUseAllGroupsForNamesWithDigits() {
+        NameTagger tagger =
+                MeterOptions.defaults().withTagger(NameTagger.beforeColon()).cappedTagger();
+        for (int i = 0; i < 100; i++) assertThat(tagger.tag("shard-" + i)).isEqualTo("shard-" + i);
     }
 
     @Test
