@@ -13,6 +13,7 @@ import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.redis.RedisLeaseStore;
 import dev.holdfast.lock.spi.Kind;
+import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.NamespacedTransport;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.connection.ServerUri;
@@ -221,6 +222,17 @@ class DoctorTest {
                 BusyServer endless = new BusyServer(blocked)) {
             assertThat(endless).isNotNull();
             assertFinds("script", "runs a script that blocks all others", blocked.uri());
+        }
+    }
+
+    @Test
+    void notesThatAClientDidNotReplyToTheDeadlockSearch() {
+        try (RedisServer own = RedisServer.start("--appendonly", "yes");
+                RedisTransport silent = JedisTransport.connect(own.uri())) {
+            silent.subscribe(Keys.channel("paused"), message -> {}, () -> {});
+            assertThat(Output.of("doctor", "--redis", own.uri()).text())
+                    .contains("incomplete: 1 of 2 clients did not reply")
+                    .doesNotContain("no threads wait");
         }
     }
 

@@ -3,6 +3,7 @@ package dev.holdfast.cli.doctor;
 import dev.holdfast.lock.HoldfastException;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.inspect.Deadlock;
+import dev.holdfast.lock.internal.DeadlockFinder;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.redis.RedisLeaseStore;
 import dev.holdfast.redis.RedisTransport;
@@ -79,7 +80,13 @@ public final class Doctor {
     private Finding deadlocks() {
         try (RedisTransport connected = transport.get();
                 Locks locks = Locks.builder(RedisLeaseStore.over(connected)).build()) {
-            List<Deadlock> found = locks.inspector().findDeadlocks();
+            DeadlockFinder.Result result = Futures.join(((DeadlockFinder) locks.inspector()).searchDeadlocks());
+            List<Deadlock> found = result.deadlocks();
+            if (found.isEmpty() && !result.gaps().isEmpty())
+                return Finding.note(
+                        "deadlocks",
+                        "no deadlock was found, but the search is incomplete: " + String.join("; ", result.gaps()),
+                        "A client that does not reply may be paused or overloaded. Run holdfast inspect --deadlocks again later.");
             if (found.isEmpty()) return Finding.ok("deadlocks", "no threads wait for each other");
             return Finding.problem(
                     "deadlocks",

@@ -2,6 +2,7 @@ package dev.holdfast.lock.engine;
 
 import dev.holdfast.lock.Occupancy;
 import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.introspect.ClientReport;
 import dev.holdfast.lock.introspect.ClientReport.Caller;
 import dev.holdfast.lock.introspect.ClientReport.HoldReport;
 import dev.holdfast.lock.introspect.ClientReport.WaitReport;
@@ -26,8 +27,7 @@ import java.util.stream.Stream;
  */
 final class InspectionResponder implements LocalClient, Occupancy {
 
-    /** Most holds, and most waiting callers, in one answer. */
-    private static final int MOST = 1000;
+    private static final int MOST = ClientReport.MAX_ENTRIES;
 
     private final LockClient client;
     private final String application;

@@ -242,8 +242,11 @@ public interface Inspector {
      * <p><b>Limits.</b> A lease counts as held by the thread that acquired it; for a lease that was passed to another
      * thread, the result may contain too much or too little. Leases that were acquired asynchronously belong to no
      * thread and are never part of a deadlock, and neither are clients that do not answer. A wait with a timeout
-     * counts, and so does a lease that will not be renewed, although both end by themselves. At most 1 000 clients are
-     * asked, 1 000 waits of each are considered, and 500 names are inspected.
+     * counts, and so does a lease that will not be renewed, although both end by themselves.
+     *
+     * <p>All subscribed clients are queried, in batches of 500; each batch waits at most for the patience. A warning
+     * is logged if the search is incomplete: a client did not reply or has 1 000 waiting callers or more, or a name has
+     * more than 1 000 holders or waiters.
      *
      * @return one element for each cycle; empty if there is none
      */

@@ -6,6 +6,7 @@ import dev.holdfast.lock.inspect.Inspection;
 import dev.holdfast.lock.inspect.Inspection.Holder;
 import dev.holdfast.lock.inspect.Inspector;
 import dev.holdfast.lock.internal.AsyncLog;
+import dev.holdfast.lock.internal.DeadlockFinder;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.HolderInspector;
 import dev.holdfast.lock.spi.Check;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
  * The {@link Inspector} of one client. It asks the store who holds and waits, and then those clients which of their
  * callers that is.
  */
-final class ClientInspector implements Inspector {
+final class ClientInspector implements Inspector, DeadlockFinder {
 
     private static final System.Logger LOG = AsyncLog.of("dev.holdfast.lock.inspect");
 
@@ -180,6 +181,15 @@ final class ClientInspector implements Inspector {
 
     @Override
     public CompletionStage<List<Deadlock>> findDeadlocksAsync() {
+        return searchDeadlocks().thenApply(result -> {
+            if (!result.gaps().isEmpty())
+                LOG.log(Level.WARNING, "the deadlock search is incomplete: {0}", String.join("; ", result.gaps()));
+            return result.deadlocks();
+        });
+    }
+
+    @Override
+    public CompletionStage<Result> searchDeadlocks() {
         return new DeadlockSearch(self, queries).run();
     }
 

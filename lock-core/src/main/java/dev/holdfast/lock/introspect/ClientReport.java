@@ -20,6 +20,9 @@ import java.util.OptionalLong;
  */
 public record ClientReport(ProcessInfo process, List<HoldReport> held, List<WaitReport> wanted) {
 
+    /** Most holds, and most waiting callers, in one report. */
+    public static final int MAX_ENTRIES = 1000;
+
     public ClientReport {
         held = List.copyOf(held);
         wanted = List.copyOf(wanted);

@@ -2,6 +2,7 @@ package dev.holdfast.lock.introspect;
 
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.inspect.Deadlock;
+import dev.holdfast.lock.internal.DeadlockFinder.Result;
 import dev.holdfast.lock.introspect.ClientReport.HoldReport;
 import dev.holdfast.lock.introspect.ClientReport.WaitReport;
 import dev.holdfast.lock.spi.Kind;
@@ -10,12 +11,14 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * One search for deadlocks: asks all clients, then the store for the names in question, and then the clients again.
@@ -26,32 +29,63 @@ import java.util.concurrent.CompletionStage;
  */
 final class DeadlockSearch {
 
-    private static final int MOST_CLIENTS = 1000;
-    private static final int MOST_NAMES = 500;
+    /** Most requests in flight: the replies of a whole fleet at once could overflow the pub/sub output buffer. */
+    private static final int BATCH = 500;
 
     private final LocalClient self;
     private final ClientQueries queries;
+
+    /** Written by one stage after the other. */
+    private final Set<String> gaps = new LinkedHashSet<>();
 
     DeadlockSearch(LocalClient self, ClientQueries queries) {
         this.self = self;
         this.queries = queries;
     }
 
-    CompletionStage<List<Deadlock>> run() {
-        return self.ask(() -> self.store().clients(MOST_CLIENTS))
+    CompletionStage<Result> run() {
+        return self.ask(() -> self.store().clients(Integer.MAX_VALUE))
                 .thenCompose(this::reports)
-                .thenCompose(this::search);
+                .thenCompose(this::search)
+                .thenApply(found -> new Result(found, List.copyOf(gaps)));
     }
 
     private CompletionStage<Map<String, ClientReport>> reports(Collection<String> clients) {
-        return queries.ask(clients, Optional.empty());
+        return inBatches(List.copyOf(clients), batch -> queries.ask(batch, Optional.empty()))
+                .thenApply(reports -> {
+                    gap(clients.size() - reports.size(), clients.size(), "clients did not reply");
+                    long truncated = reports.values().stream()
+                            .filter(each -> each.wanted().size() >= ClientReport.MAX_ENTRIES)
+                            .count();
+                    gap(truncated, clients.size(), "clients have too many waiting callers to list them all");
+                    return reports;
+                });
     }
 
     private CompletionStage<List<Deadlock>> search(Map<String, ClientReport> first) {
-        return standings(first).thenCompose(standings -> {
+        return inBatches(names(first), this::standings).thenCompose(standings -> {
+            long truncated =
+                    standings.values().stream().filter(each -> !each.complete()).count();
+            gap(truncated, standings.size(), "names have too many holders or waiters to list them all");
             if (deadlocks(first, standings).isEmpty()) return CompletableFuture.completedFuture(List.of());
             return reports(first.keySet()).thenApply(second -> deadlocks(same(first, second), standings));
         });
+    }
+
+    private void gap(long count, int total, String what) {
+        if (count > 0) gaps.add(count + " of " + total + " " + what);
+    }
+
+    /** Sends each batch when the previous one is complete, and merges the replies. */
+    private static <K, V> CompletionStage<Map<K, V>> inBatches(
+            List<K> keys, Function<List<K>, CompletionStage<Map<K, V>>> request) {
+        Map<K, V> replies = new HashMap<>();
+        CompletionStage<Void> done = CompletableFuture.completedFuture(null);
+        for (int from = 0; from < keys.size(); from += BATCH) {
+            List<K> batch = keys.subList(from, Math.min(from + BATCH, keys.size()));
+            done = done.thenCompose(previous -> request.apply(batch)).thenAccept(replies::putAll);
+        }
+        return done.thenApply(last -> replies);
     }
 
     private static List<Deadlock> deadlocks(Map<String, ClientReport> reports, Map<Subject, Standing> standings) {
@@ -60,11 +94,10 @@ final class DeadlockSearch {
         return graph.deadlocks();
     }
 
-    /** Asks the store for the relevant names: those that are waited for by a thread which also holds something. */
-    private CompletionStage<Map<Subject, Standing>> standings(Map<String, ClientReport> reports) {
+    private CompletionStage<Map<Subject, Standing>> standings(List<Subject> names) {
         Map<Subject, Standing> standings = new HashMap<>();
         CompletionStage<Map<Subject, Standing>> all = CompletableFuture.completedFuture(standings);
-        for (Subject subject : names(reports)) {
+        for (Subject subject : names) {
             CompletionStage<Standing> asked = self.ask(() -> self.store().inspect(subject.kind(), subject.name()));
             all = all.thenCombine(asked, (map, standing) -> {
                 map.put(subject, standing);
@@ -74,6 +107,7 @@ final class DeadlockSearch {
         return all;
     }
 
+    /** The relevant names: those that are waited for by a thread which also holds something. */
     private static List<Subject> names(Map<String, ClientReport> reports) {
         Set<WaitGraph.Actor> holding = new HashSet<>();
         List<Subject> wanted = new ArrayList<>();
@@ -83,7 +117,7 @@ final class DeadlockSearch {
         for (ClientReport report : reports.values())
             for (WaitReport each : report.wanted())
                 if (holding.contains(WaitGraph.Actor.of(report, each.caller()))) wanted.add(bothSides(each.subject()));
-        return wanted.stream().distinct().limit(MOST_NAMES).toList();
+        return wanted.stream().distinct().toList();
     }
 
     private static Subject bothSides(Subject subject) {

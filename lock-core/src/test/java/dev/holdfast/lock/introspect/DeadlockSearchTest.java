@@ -13,7 +13,11 @@ import dev.holdfast.lock.spi.LeaseInspector;
 import dev.holdfast.lock.spi.NamePage;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.spi.Standing;
+import dev.holdfast.lock.testing.Logs;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,11 +28,13 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
-/** Why a deadlock search asks the clients twice. */
+/** A deadlock search queries all clients, twice, and logs what it could not see. */
 class DeadlockSearchTest {
 
     private static final Subject A = new Subject(Kind.LOCK, "a");
     private static final Subject B = new Subject(Kind.LOCK, "b");
+
+    private static final String LOGGER = "dev.holdfast.lock.inspect";
 
     private final Clients clients = new Clients();
 
@@ -45,7 +51,7 @@ class DeadlockSearchTest {
         clients.rounds = List.of(first, second);
         ClientQueries queries = new ClientQueries(clients);
         clients.queries = queries;
-        return new DeadlockSearch(clients, queries).run().toCompletableFuture().join();
+        return queries.inspector().findDeadlocks();
     }
 
     private static final ClientReport ONE = report(1, A, 1, B, 10);
@@ -78,11 +84,65 @@ class DeadlockSearchTest {
         assertThat(search(Map.of("one", ONE, "two", TWO), Map.of("two", TWO))).isEmpty();
     }
 
+    @Test
+    void aDeadlockBehindThousandsOfClientsAndNamesIsFound() {
+        Map<String, ClientReport> fleet = new HashMap<>(Map.of("one", ONE, "two", TWO));
+        for (int i = 0; i < 2500; i++) {
+            clients.ids.add(0, "other" + i);
+            fleet.put("other" + i, report(100 + i, Subject.lock("held" + i), 1, Subject.lock("wanted" + i), 1));
+        }
+        assertThat(search(fleet, fleet)).hasSize(1);
+        assertThat(clients.inspected).hasSize(2502);
+    }
+
+    @Test
+    void theNextBatchWaitsForThePreviousOne() {
+        for (int i = 0; i < 700; i++) clients.ids.add("other" + i);
+        clients.paused = true;
+        CompletionStage<List<Deadlock>> found = clients.queries.inspector().findDeadlocksAsync();
+        assertThat(clients.asked).isEqualTo(500);
+        clients.timeouts.get(0).run();
+        assertThat(clients.asked).isEqualTo(702);
+        clients.timeouts.get(1).run();
+        assertThat(found.toCompletableFuture()).isCompletedWithValue(List.of());
+    }
+
+    @Test
+    void clientsThatDoNotReplyAreLogged() {
+        assertGap(Map.of("two", TWO), "1 of 2 clients did not reply");
+    }
+
+    @Test
+    void aTruncatedReportIsLogged() {
+        List<WaitReport> waits = Collections.nCopies(1000, ONE.wanted().get(0));
+        assertGap(
+                Map.of("one", new ClientReport(ONE.process(), List.of(), waits), "two", TWO),
+                "1 of 2 clients have too many waiting callers");
+    }
+
+    @Test
+    void aTruncatedQueueIsLogged() {
+        clients.complete = false;
+        assertGap(Map.of("one", ONE, "two", TWO), "2 of 2 names have too many holders or waiters");
+    }
+
+    private void assertGap(Map<String, ClientReport> reports, String gap) {
+        try (Logs logs = Logs.of(LOGGER)) {
+            assertThat(search(reports, reports)).isEmpty();
+            assertThat(logs.warnings()).anyMatch(warning -> warning.contains(gap));
+        }
+    }
+
     /** Both clients and their store, which says that each holds its lock and waits for the other's. */
     private static final class Clients implements LocalClient, LeaseInspector {
 
         private List<Map<String, ClientReport>> rounds = List.of();
         private ClientQueries queries = new ClientQueries(this);
+        private final List<String> ids = new ArrayList<>(List.of("one", "two"));
+        private final List<String> inspected = new ArrayList<>();
+        private final List<Runnable> timeouts = new ArrayList<>();
+        private boolean complete = true;
+        private boolean paused;
         private int asked;
 
         private static OwnerId owner(String client) {
@@ -91,24 +151,29 @@ class DeadlockSearchTest {
 
         @Override
         public CompletionStage<Standing> inspect(Kind kind, String name) {
+            inspected.add(name);
+            if (name.startsWith("wanted"))
+                return CompletableFuture.completedFuture(new Standing(List.of(), List.of(), 0, true));
             OwnerId holder = owner(name.equals("a") ? "one" : "two");
             OwnerId waiter = new OwnerId(name.equals("a") ? "two" : "one", 2, Duration.ofSeconds(3));
             return CompletableFuture.completedFuture(new Standing(
                     List.of(new Standing.Holder(holder, 1, Duration.ZERO, Duration.ofSeconds(1))),
                     List.of(new Standing.Waiter(waiter, Duration.ZERO)),
                     0,
-                    true));
+                    complete));
         }
 
         @Override
         public CompletionStage<List<String>> clients(int limit) {
-            return CompletableFuture.completedFuture(List.of("one", "two"));
+            return CompletableFuture.completedFuture(ids.stream().limit(limit).toList());
         }
 
         @Override
         public CompletionStage<Boolean> tell(String client, String message) {
             Message.Ask ask = (Message.Ask) Message.parse(message).orElseThrow();
-            ClientReport report = rounds.get(asked++ / 2).get(client);
+            int round = asked++ / ids.size();
+            if (paused) return CompletableFuture.completedFuture(true);
+            ClientReport report = rounds.get(round).get(client);
             if (report == null) return CompletableFuture.completedFuture(false);
             queries.heard(new Message.Answer(ask.question(), report).text());
             return CompletableFuture.completedFuture(true);
@@ -149,9 +214,10 @@ class DeadlockSearchTest {
             return Duration.ofSeconds(1);
         }
 
-        /** Everybody answers at once. */
         @Override
-        public void after(Duration delay, Runnable task) {}
+        public void after(Duration delay, Runnable task) {
+            timeouts.add(task);
+        }
 
         @Override
         public void callback(Runnable task) {
