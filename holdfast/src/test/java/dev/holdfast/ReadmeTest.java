@@ -86,11 +86,11 @@ class ReadmeTest {
     }
 
     @Test
-    void itsFirstScreenSaysWhatIsNotPromisedAndHasTheTwoCommands() throws IOException {
+    void itsFirstScreenLinksToTheLimitationsAndHasTheTwoCommands() throws IOException {
         List<String> lines = readme().lines().toList();
-        assertThat(lines).hasSizeLessThanOrEqualTo(200);
+        assertThat(lines).hasSizeLessThanOrEqualTo(200).contains("## Limitations");
         assertThat(String.join("\n", lines.subList(0, 50)))
-                .contains("## What it does not promise")
+                .contains("](#limitations)")
                 .contains("`./demo`")
                 .contains("`mvn verify`");
     }

@@ -4,9 +4,7 @@ import dev.holdfast.Holdfast;
 import dev.holdfast.lock.LockLease;
 import java.io.PrintStream;
 
-/**
- * A lock with its fencing token, and a counter: the program of the README. The only argument is the address of Redis.
- */
+/** A lock with its fencing token, and a counter. The only argument is the Redis URI. */
 public final class QuickStart {
 
     private QuickStart() {}
