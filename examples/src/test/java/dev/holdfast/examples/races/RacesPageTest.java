@@ -37,7 +37,10 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code docs/races.md}: its code compiles and runs, its table is the gallery, the types it names exist. */
+/**
+ * {@code docs/races.md}: its code compiles and runs, its table is the gallery, the types it names exist. The code of the
+ * fixes that have pages of their own runs here too.
+ */
 final class RacesPageTest {
 
     private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
@@ -65,7 +68,6 @@ final class RacesPageTest {
             import java.util.*;
             import java.util.concurrent.*;
             public class Page implements Callable<Object> {
-                interface Gateway { void call(); }
                 interface Consumer { void commit(Message message); }
                 static class Bank {
                     String charge(String order) { return "receipt"; }
@@ -83,22 +85,18 @@ final class RacesPageTest {
                     static final Profile EMPTY = new Profile("");
                     Profile withPhone(String phone) { return new Profile(phone); }
                 }
-                static class SoldOut extends RuntimeException {}
-                static class TooManyAttempts extends RuntimeException {}
                 Map<String, String> cache = new HashMap<>();
                 Codec<Profile> profiles = Codec.of(Profile::phone, Profile::new);
                 Holdfast america = Holdfast.inMemory();
                 Profile edited = new Profile("edited");
-                Gateway gateway = () -> {};
+                Runnable work = () -> {};
                 Bank bank = new Bank();
                 Shop shop = new Shop();
                 Message message = new Message(1, "placed");
                 Consumer consumer = done -> {};
-                String order = "4711", transfer = "transfer", user = "user", phone = "phone", key = "key";
+                String order = "4711", transfer = "transfer", phone = "phone", key = "key";
                 void book(Connection connection, String order) {}
                 void apply(String event, long number) {}
-                void dispatch(long epoch) {}
-                String report(long token) { return "report"; }
                 String load(String key) { return "loaded"; }
                 Holdfast holdfast;
                 Counters counters;
@@ -155,8 +153,14 @@ final class RacesPageTest {
     }
 
     private static String code() throws IOException {
+        // Latches, barriers and quorums need other processes. CodeBlocksTest compiles their code.
+        String coordination = sibling("coordination.md");
+        String pages = page()
+                + sibling("counters.md")
+                + sibling("semaphores.md")
+                + coordination.substring(0, coordination.indexOf("## Latches"));
         List<String> pieces =
-                JAVA.matcher(page()).results().map(block -> block.group(1)).toList();
+                JAVA.matcher(pages).results().map(block -> block.group(1)).toList();
         assertThat(pieces).hasSizeGreaterThan(15);
         return String.join("\n", pieces);
     }
@@ -234,6 +238,10 @@ final class RacesPageTest {
 
     private static String page() throws IOException {
         return Files.readString(file());
+    }
+
+    private static String sibling(String name) throws IOException {
+        return Files.readString(file().resolveSibling(name));
     }
 
     private static Path file() {
