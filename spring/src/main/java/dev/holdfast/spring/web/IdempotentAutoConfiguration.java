@@ -110,8 +110,10 @@ final class IdempotentAutoConfiguration {
 
         @Bean
         static RateLimitAdapter holdfastRateLimitAdapter(
-                RateLimitResponse advice, ObjectProvider<org.springframework.web.reactive.HandlerAdapter> adapters) {
-            return new RateLimitAdapter(advice, adapters);
+                RateLimitResponse advice,
+                ObjectProvider<org.springframework.web.reactive.HandlerAdapter> adapters,
+                ListableBeanFactory beans) {
+            return new RateLimitAdapter(advice, adapters, beans);
         }
     }
 

@@ -581,7 +581,15 @@ class IdempotentTest {
     // Rate limits
 
     @ParameterizedTest
-    @ValueSource(strings = {"/search", "/forgiving/search", "/forgiving/search-mono"})
+    @ValueSource(
+            strings = {
+                "/search",
+                "/forgiving/search",
+                "/forgiving/search-mono",
+                "/forgiving/catalog",
+                "/forgiving/catalog-mono",
+                "/forgiving/catalog-future"
+            })
     void the429SurvivesTheCatchAllHandlerOfAController(String path) throws Exception {
         assertThat(get(path + "?user=" + name).body()).isEqualTo("found");
         HttpResponse<String> refused = get(path + "?user=" + name);

@@ -44,6 +44,7 @@ import org.springframework.security.core.Authentication;
 import org.springframework.security.core.context.ReactiveSecurityContextHolder;
 import org.springframework.security.core.context.SecurityContextHolder;
 import org.springframework.stereotype.Controller;
+import org.springframework.stereotype.Service;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
@@ -284,9 +285,44 @@ class Shop {
         }
     }
 
+    @Service
+    static class Catalog {
+
+        @RateLimited(value = "catalog:#{#user}", limit = 1, per = "1h")
+        String search(String user) {
+            return "found";
+        }
+
+        @RateLimited(value = "catalog:#{#user}", limit = 1, per = "1h")
+        Mono<String> searchMono(String user) {
+            return Mono.just("found");
+        }
+    }
+
     /** Answers 200 to every exception. */
     @RestController
     static class Forgiving {
+
+        private final Catalog catalog;
+
+        Forgiving(Catalog catalog) {
+            this.catalog = catalog;
+        }
+
+        @GetMapping("/forgiving/catalog")
+        String catalog(@RequestParam("user") String user) {
+            return catalog.search(user);
+        }
+
+        @GetMapping("/forgiving/catalog-mono")
+        Mono<String> catalogMono(@RequestParam("user") String user) {
+            return catalog.searchMono(user);
+        }
+
+        @GetMapping("/forgiving/catalog-future")
+        CompletableFuture<String> catalogFuture(@RequestParam("user") String user) {
+            return CompletableFuture.supplyAsync(() -> catalog.search(user));
+        }
 
         @PostMapping("/forgiving/fails/{name}")
         @Idempotent
