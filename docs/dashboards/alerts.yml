@@ -1,10 +1,10 @@
-# Alerts on what docs/metrics.md lists. Thresholds are meant for a beginning: 1 s to wait, 5 minutes to hold; change them to what
-# your locks promise. Which series they need: those of LockMeters, CounterMeters and MeteredTransport. See docs/runbook.md.
+# Prometheus alerts on the meters of LockMeters, CounterMeters and MeteredTransport (docs/metrics.md). docs/runbook.md explains each.
+# The thresholds (1 s to wait, 5 minutes to hold) are starting points: adjust them to your service levels.
 #
-# They work with scrape intervals of up to a minute, which is Prometheus' default. Prometheus takes the first value of a counter for
-# no rise, but a group's first lease may be lost before its first scrape. So the value of a new counter counts whole:
+# The rules work with scrape intervals of up to a minute, the Prometheus default. increase() ignores a counter's first sample, but a
+# group can lose a lease before its first scrape. So the full value of a new counter counts as an increase:
 #   (COUNTER unless count_over_time(COUNTER[1h] offset 5m)) or increase(COUNTER[5m])
-# New is one that was not there in the hour before: one that comes back after a gap is not.
+# A counter is new if it had no sample in the previous hour, so one that returns after a scrape gap is not.
 groups:
   - name: holdfast
     rules:
@@ -17,11 +17,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} lost leases of {{ $labels.group }}'
+          summary: '{{ $labels.instance }} lost leases on {{ $labels.group }}'
           description: >-
-            In the last 5 minutes about {{ printf "%.0f" $value }} leases of {{ $labels.kind }} {{ $labels.group }} were over
-            before {{ $labels.instance }} had given them back ({{ $labels.cause }}). Somebody else may have held them while
-            it still worked.
+            In the last 5 minutes {{ $labels.instance }} lost about {{ printf "%.0f" $value }} leases on {{ $labels.kind }}
+            {{ $labels.group }} before releasing them ({{ $labels.cause }}). Another process may have held them concurrently.
           runbook: docs/runbook.md#holdfastleaselost
 
       - alert: HoldfastStaleWriteRefused
@@ -33,10 +32,11 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.gate }} refused late writes of {{ $labels.instance }} to {{ $labels.group }}'
+          summary: 'Fence gate {{ $labels.gate }} rejected stale writes from {{ $labels.instance }} to {{ $labels.group }}'
           description: >-
-            In the last 5 minutes {{ $labels.gate }} refused about {{ printf "%.0f" $value }} writes to {{ $labels.group }}, as a
-            newer holder had written before. Nothing was damaged, but {{ $labels.instance }} worked without its lock.
+            In the last 5 minutes fence gate {{ $labels.gate }} rejected about {{ printf "%.0f" $value }} writes to
+            {{ $labels.group }} with a stale fencing token. Nothing was corrupted, but {{ $labels.instance }} was working without
+            its lock.
           runbook: docs/runbook.md#holdfaststalewriterefused
 
       - alert: HoldfastRenewalLate
@@ -45,10 +45,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} renews leases of {{ $labels.group }} late'
+          summary: 'Lease renewals for {{ $labels.group }} are late on {{ $labels.instance }}'
           description: >-
-            A renewal of {{ $labels.kind }} {{ $labels.group }} was sent {{ $value | humanizeDuration }} later than due:
-            {{ $labels.instance }} was paused, or its threads are starved. A delay of two thirds of the lease loses it.
+            A renewal for {{ $labels.kind }} {{ $labels.group }} was sent {{ $value | humanizeDuration }} late. Look for a GC pause
+            or CPU starvation on {{ $labels.instance }}. A delay of two thirds of the lease loses the lock.
           runbook: docs/runbook.md#holdfastrenewallate
 
       - alert: HoldfastRenewalFailing
@@ -60,10 +60,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'Renewals of {{ $labels.instance }} fail'
+          summary: 'Lease renewals are failing on {{ $labels.instance }}'
           description: >-
-            In the last 5 minutes about {{ printf "%.0f" $value }} renewals of {{ $labels.kind }} {{ $labels.group }} failed.
-            Each is retried until its lease expires.
+            In the last 5 minutes about {{ printf "%.0f" $value }} renewals for {{ $labels.kind }} {{ $labels.group }} failed. Each
+            is retried until its lease expires.
           runbook: docs/runbook.md#holdfastrenewalfailing
 
       - alert: HoldfastWaitsTooLong
@@ -74,13 +74,13 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'Callers wait too long for {{ $labels.group }}'
+          summary: 'High lock contention on {{ $labels.group }}'
           description: >-
-            {{ $value | humanizePercentage }} of the calls that acquire {{ $labels.kind }} {{ $labels.group }} take longer
-            than 1 s, where 5 % may.
+            {{ $value | humanizePercentage }} of the acquisitions of {{ $labels.kind }} {{ $labels.group }} take longer than 1 s
+            (threshold: 5 %).
           runbook: docs/runbook.md#holdfastwaitstoolong
 
-      # A leader holds its lock for as long as it likes, and the other candidates wait for it.
+      # Elections are excluded: a leader holds its lock indefinitely while the other candidates wait.
       - alert: HoldfastStuckHolder
         expr: |
           (max by (job, instance, kind, group) (holdfast_lock_held_longest_seconds) > 300)
@@ -90,10 +90,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} does not release {{ $labels.group }}'
+          summary: '{{ $labels.instance }} is not releasing {{ $labels.group }}'
           description: >-
-            {{ $labels.instance }} has held a {{ $labels.kind }} of {{ $labels.group }} for {{ $value | humanizeDuration }},
-            and somebody waits for one of them.
+            {{ $labels.instance }} has held a {{ $labels.kind }} in group {{ $labels.group }} for {{ $value | humanizeDuration }},
+            and callers are waiting in that group.
           runbook: docs/runbook.md#holdfaststuckholder
 
       - alert: HoldfastNoLeader
@@ -103,13 +103,13 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: 'Nobody leads {{ $labels.group }}'
+          summary: 'Election {{ $labels.group }} has no leader'
           description: >-
-            None of the candidates of {{ $labels.job }} has led {{ $labels.group }} for two minutes.
+            No candidate in {{ $labels.job }} has been the leader of {{ $labels.group }} for two minutes.
           runbook: docs/runbook.md#holdfastnoleader
 
-      # A server that refuses answers; one that cannot be reached does not. Of the last two scrapes, however far apart: over a longer
-      # time the answers of before would outweigh the failures.
+      # Rejections are excluded: they are replies. irate() uses only the last two scrapes, because over a longer range earlier
+      # successes would outweigh the failures.
       - alert: HoldfastRedisUnreachable
         expr: |
           sum by (job, instance) (irate(holdfast_redis_failures_total{kind=~"unavailable|unknown|unsent"}[5m]))
@@ -118,13 +118,13 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: '{{ $labels.instance }} does not reach Redis'
+          summary: '{{ $labels.instance }} cannot reach Redis'
           description: >-
-            More commands of {{ $labels.instance }} fail ({{ $value | humanize }} per second) than are answered. Nothing new
-            can be acquired there, and what it holds is lost when the leases are over.
+            Most Redis commands of {{ $labels.instance }} have failed for two minutes ({{ $value | humanize }} per second). It
+            cannot acquire locks, and loses those it holds when their leases expire.
           runbook: docs/runbook.md#holdfastredisunreachable
 
-      # A refusal does not go away by itself, so one is enough.
+      # These errors are not transient, so one is enough.
       - alert: HoldfastRedisRefusing
         expr: |
           sum by (job, instance) (
@@ -134,13 +134,13 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: 'Redis refuses commands of {{ $labels.instance }}'
+          summary: 'Redis is rejecting commands from {{ $labels.instance }}'
           description: >-
-            In the last 5 minutes Redis refused about {{ printf "%.0f" $value }} commands of {{ $labels.instance }}: it is out of
+            In the last 5 minutes Redis rejected about {{ printf "%.0f" $value }} commands from {{ $labels.instance }}: it is out of
             memory, an ACL permission is missing, the password is wrong, or a key has the wrong type.
           runbook: docs/runbook.md#holdfastredisrefusing
 
-      # What callers see, whatever the cause: other commands may succeed meanwhile. A timeout is no failure.
+      # Failures as callers see them, even while other commands succeed. A timed-out wait is not a failure.
       - alert: HoldfastCallsFailing
         expr: |
           sum by (job, instance, kind, group) (
@@ -164,10 +164,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'Most calls of {{ $labels.instance }} for {{ $labels.group }} fail'
+          summary: 'Most calls for {{ $labels.group }} are failing on {{ $labels.instance }}'
           description: >-
-            In the last 5 minutes about {{ printf "%.0f" $value }} calls of {{ $labels.instance }} for {{ $labels.group }} ended
-            with an exception, more than succeeded.
+            In the last 5 minutes about {{ printf "%.0f" $value }} calls for {{ $labels.group }} threw an exception on
+            {{ $labels.instance }}, more than succeeded.
           runbook: docs/runbook.md#holdfastcallsfailing
 
       - alert: HoldfastStreamStands
@@ -176,10 +176,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'A stream of {{ $labels.group }} is stalled'
+          summary: 'An event stream in {{ $labels.group }} is stalled'
           description: >-
-            Events of {{ $labels.group }} have waited for {{ $value | humanizeDuration }} for an earlier one, which is missing or
-            cannot be handled.
+            Events in {{ $labels.group }} have waited {{ $value | humanizeDuration }} for an earlier event that is missing or whose
+            handler fails.
           runbook: docs/runbook.md#holdfaststreamstands
 
       - alert: HoldfastLeaseAbandoned
@@ -191,8 +191,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: '{{ $labels.instance }} forgets leases of {{ $labels.group }}'
+          summary: '{{ $labels.instance }} is leaking leases on {{ $labels.group }}'
           description: >-
-            In the last hour about {{ printf "%.0f" $value }} leases of {{ $labels.kind }} {{ $labels.group }} were garbage collected
-            without a release: others had to wait until they expired.
+            In the last hour about {{ printf "%.0f" $value }} leases on {{ $labels.kind }} {{ $labels.group }} were garbage
+            collected without a release. Other callers had to wait for them to expire.
           runbook: docs/runbook.md#holdfastleaseabandoned

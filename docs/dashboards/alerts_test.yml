@@ -5,7 +5,7 @@ rule_files:
 evaluation_interval: 30s
 
 tests:
-  - name: a lease is lost, a write refused, a renewal not answered, a lease forgotten
+  - name: a lease is lost, a write rejected, a renewal fails, a lease leaks
     interval: 30s
     input_series:
       - series: 'holdfast_lock_lost_total{job="shop", instance="a", kind="lock", group="orders", cause="expired"}'
@@ -32,10 +32,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: shop, instance: a, kind: lock, group: orders, cause: expired}
             exp_annotations:
-              summary: a lost leases of orders
+              summary: a lost leases on orders
               description: >-
-                In the last 5 minutes about 1 leases of lock orders were over before a had given them back (expired).
-                Somebody else may have held them while it still worked.
+                In the last 5 minutes a lost about 1 leases on lock orders before releasing them (expired).
+                Another process may have held them concurrently.
               runbook: docs/runbook.md#holdfastleaselost
       - eval_time: 12m
         alertname: HoldfastLeaseLost
@@ -52,7 +52,7 @@ tests:
           - labels: '{alertname="HoldfastLeaseAbandoned"}'
             value: 1
 
-  - name: a process stood still
+  - name: a process was paused
     interval: 30s
     input_series:
       - series: 'holdfast_lock_renewal_lag_seconds_max{job="shop", instance="a", kind="lock", group="orders"}'
@@ -68,7 +68,7 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 6m
 
-  - name: six of a hundred calls wait too long for orders, four for prices, and nobody calls for stock
+  - name: 6 % of the waits are too long for orders, 4 % for prices, and stock has no calls
     interval: 30s
     input_series:
       - series: 'holdfast_lock_acquire_seconds_bucket{job="shop", instance="a", kind="lock", group="orders", outcome="acquired", le="1.0"}'
@@ -92,7 +92,7 @@ tests:
           - labels: '{alertname="HoldfastWaitsTooLong", group="orders"}'
             value: 1
 
-  - name: held for long is only a matter where somebody waits, and where it is no leader
+  - name: a long hold alerts only if somebody waits and the holder is not a leader
     interval: 30s
     input_series:
       - series: 'holdfast_lock_held_longest_seconds{job="shop", instance="a", kind="lock", group="orders"}'
@@ -120,7 +120,7 @@ tests:
           - labels: '{alertname="HoldfastStuckHolder", instance="a", group="orders"}'
             value: 1
 
-  - name: a leader is followed within two minutes, and then by nobody
+  - name: a leader is replaced within two minutes, and later not at all
     interval: 30s
     input_series:
       - series: 'holdfast_election_leading{job="shop", instance="a", group="dispatcher"}'
@@ -136,7 +136,7 @@ tests:
           - labels: '{alertname="HoldfastNoLeader"}'
             value: 1
 
-  - name: Redis is gone for a, refuses one command of b in two, and fails one in ten times for c
+  - name: Redis is down for a, rejects half the commands of b, and fails 10 % of those of c
     interval: 15s
     input_series:
       - series: 'holdfast_redis_failures_total{job="shop", instance="a", kind="unavailable"}'
@@ -197,7 +197,7 @@ tests:
           - labels: '{alertname="HoldfastCallsFailing", group="views"}'
             value: 1
 
-  - name: a stream of orders stands, and one of users has a short pause
+  - name: the orders stream is stalled, and the users stream pauses briefly
     interval: 30s
     input_series:
       - series: 'holdfast_sequencer_standing_seconds_max{job="shop", instance="a", group="orders"}'
