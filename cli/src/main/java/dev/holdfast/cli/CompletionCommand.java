@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
         header = "Print the completion script for bash or zsh.",
         description = {
             "%nIn bash: source <(holdfast completion bash)",
-            "In zsh, into a directory of $fpath: holdfast completion zsh >_holdfast%n"
+            "In zsh, in a directory on $fpath: holdfast completion zsh >_holdfast%n"
         })
 final class CompletionCommand implements Callable<Integer> {
 

@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
         name = "counter",
         header = "Read or change a counter.",
         synopsisSubcommandLabel = "COMMAND",
-        description = "%nPrints the value. It is the counter of the same name in applications.%n")
+        description = "%nPrints the value. Applications share the counter of the same name.%n")
 final class CounterCommand {
 
     @Spec
@@ -28,7 +28,7 @@ final class CounterCommand {
     @Mixin
     ServerOptions outerOptions = new ServerOptions();
 
-    @Command(name = "get", header = "Print the value of a counter; 0 if there is none.")
+    @Command(name = "get", header = "Print the value of a counter, or 0 if it does not exist.")
     int get(
             @Mixin ServerOptions server,
             @Parameters(paramLabel = "NAME", description = "The name of the counter.") String name) {
@@ -38,7 +38,7 @@ final class CounterCommand {
     @Command(
             name = "add",
             header = "Add to a counter, and print its new value.",
-            description = "%nCounts once, also if the answer of Redis is lost and the request has to be repeated.%n")
+            description = "%nApplied exactly once, even if a reply is lost and the request is retried.%n")
     int add(
             @Mixin ServerOptions server,
             @Parameters(index = "0", paramLabel = "NAME", description = "The name of the counter.") String name,
@@ -47,7 +47,7 @@ final class CounterCommand {
                             arity = "0..1",
                             paramLabel = "N",
                             defaultValue = "1",
-                            description = "What to add; may be negative. Default: ${DEFAULT-VALUE}.")
+                            description = "The amount to add; may be negative. Default: ${DEFAULT-VALUE}.")
                     long number) {
         return print(server, name, counter -> counter.add(number));
     }

@@ -20,12 +20,13 @@ import picocli.CommandLine.Spec;
 /** {@code holdfast doctor}. */
 @Command(
         name = "doctor",
-        header = "Look for what makes locks fail or get lost.",
+        header = "Check Redis for problems that break or lose locks.",
         description = {
-            "%nChecks the connection, the version, the clock, eviction, persistence, replicas, quorum membership, the rights of the user, and"
-                    + " whether threads wait for each other. Changes nothing. Each problem comes with its remedy.%n"
+            "%nChecks connectivity, version, clock skew, eviction, persistence, replication, quorum"
+                    + " membership, ACL permissions and deadlocks. Changes nothing, and suggests a fix for each"
+                    + " problem.%n"
         },
-        footer = "%nExit codes: 0 if there is no problem, 1 if there is one.")
+        footer = "%nExit codes: 0 if no problem was found, otherwise 1.")
 final class DoctorCommand implements Callable<Integer> {
 
     @Spec
@@ -37,10 +38,10 @@ final class DoctorCommand implements Callable<Integer> {
     @Option(
             names = "--user",
             paramLabel = "NAME",
-            description = "Check the rights of this user of Redis. Default: the one that is connected.")
+            description = "Check the ACL permissions of this Redis user. Default: the connected user.")
     private @Nullable String user;
 
-    @Option(names = "--json", description = "Write a JSON array, for programs.")
+    @Option(names = "--json", description = "Print a JSON array.")
     private boolean json;
 
     @Override

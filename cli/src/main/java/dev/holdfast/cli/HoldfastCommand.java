@@ -7,15 +7,16 @@ import picocli.CommandLine.Mixin;
 /** {@code holdfast} without a subcommand. {@link Main} adds those. */
 @Command(
         name = "holdfast",
-        header = "Locks, semaphores and counters that many hosts share through Redis.",
+        header = "Distributed locks, semaphores and counters on Redis.",
         synopsisSubcommandLabel = "COMMAND",
         mixinStandardHelpOptions = true,
         scope = picocli.CommandLine.ScopeType.INHERIT,
         versionProvider = HoldfastCommand.Version.class,
         exitCodeOnInvalidInput = ExitCode.USAGE,
         footer = {
-            "%nThe server comes from --redis or --redis-file, from the variables HOLDFAST_URI or HOLDFAST_URI_FILE, from the"
-                    + " file ~/.config/holdfast/uri or /etc/holdfast/uri, in this order; else it is redis://localhost:6379."
+            "%nThe Redis URI is taken from the first of: --redis or --redis-file; the environment"
+                    + " variable HOLDFAST_URI or HOLDFAST_URI_FILE; the file ~/.config/holdfast/uri or"
+                    + " /etc/holdfast/uri. Default: redis://localhost:6379."
         })
 final class HoldfastCommand {
 

@@ -20,9 +20,9 @@ import picocli.CommandLine.Spec;
 /** {@code holdfast inspect}. */
 @Command(
         name = "inspect",
-        header = "Show who holds a lock and who waits for it.",
+        header = "Show the holders and waiters of a lock or semaphore.",
         customSynopsis = {"holdfast inspect [OPTIONS] NAME", "holdfast inspect [OPTIONS] --deadlocks"},
-        description = "%nWith host, process, thread and fencing token, as far as the applications answer.%n")
+        description = "%nIncludes host, process, thread and fencing token for every application that responds.%n")
 final class InspectCommand implements Callable<Integer> {
 
     @Spec
@@ -31,23 +31,21 @@ final class InspectCommand implements Callable<Integer> {
     @Mixin
     private ServerOptions server = new ServerOptions();
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "The name.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "The name of the lock or semaphore.")
     private @Nullable String name;
 
     @Mixin
     private KindOption kind = new KindOption();
 
-    @Option(
-            names = "--deadlocks",
-            description = "Find threads that wait for each other, in all processes. Exit with 1 if there are any.")
+    @Option(names = "--deadlocks", description = "Find deadlocks across all processes. Exit with 1 if there are any.")
     private boolean deadlocks;
 
-    @Option(names = "--json", description = "Write a JSON object, for programs.")
+    @Option(names = "--json", description = "Print a JSON object.")
     private boolean json;
 
     @Override
     public Integer call() {
-        if (deadlocks == (name != null)) throw Failure.usage("either a NAME or --deadlocks is needed");
+        if (deadlocks == (name != null)) throw Failure.usage("specify either NAME or --deadlocks");
         try (LockStore locks = LockStore.open(server)) {
             PrintWriter out = ListCommand.output(spec);
             if (name == null) return show(locks.clients().findDeadlocks(), out);

@@ -16,10 +16,10 @@ import picocli.CommandLine.Spec;
 /** {@code holdfast ls}. */
 @Command(
         name = "ls",
-        header = "List the locks that are held or waited for.",
+        header = "List the locks and semaphores that have holders or waiters.",
         description = {
-            "%nThose that most wait for come first, then those that have been held for longest. Also works while the"
-                    + " applications do not answer: then only the beginning of the client's id is known.%n"
+            "%nSorted by number of waiters, then by hold time. A holder whose application does not"
+                    + " respond is shown by the prefix of its client id.%n"
         })
 final class ListCommand implements Callable<Integer> {
 
@@ -36,10 +36,10 @@ final class ListCommand implements Callable<Integer> {
             names = "--limit",
             paramLabel = "N",
             defaultValue = "1000",
-            description = "Show so many at most. Default: ${DEFAULT-VALUE}.")
+            description = "The maximum number of entries. Default: ${DEFAULT-VALUE}.")
     private int limit = 1000;
 
-    @Option(names = "--json", description = "Write a JSON array, for programs.")
+    @Option(names = "--json", description = "Print a JSON array.")
     private boolean json;
 
     @Override
@@ -50,7 +50,7 @@ final class ListCommand implements Callable<Integer> {
             if (json) out.println(Json.entries(result.entries()));
             else if (!result.entries().isEmpty()) Entry.table(result.entries()).forEach(out::println);
             if (result.omitted() > 0)
-                Console.message(result.omitted() + " more are not shown: narrow the list, or raise --limit");
+                Console.message(result.omitted() + " more not shown: use a filter, or raise --limit");
             return 0;
         }
     }

@@ -87,8 +87,8 @@ public final class Main {
             return known.exitCode();
         }
         if (failure instanceof SemaphoreSizeException size) {
-            Console.message("the semaphore " + size.name() + " has the size " + size.actual() + ", not " + size.asked()
-                    + ". To change that for all clients: holdfast resize " + PlainText.shellWord(size.name()) + " "
+            Console.message("the semaphore " + size.name() + " has size " + size.actual() + ", not " + size.asked()
+                    + ". To resize it for all clients: holdfast resize " + PlainText.shellWord(size.name()) + " "
                     + size.asked());
             return ExitCode.UNAVAILABLE;
         }
@@ -100,7 +100,7 @@ public final class Main {
             Console.message(Durations.withoutIso(String.valueOf(failure.getMessage())));
             return ExitCode.USAGE;
         }
-        Console.message("a fault of this program: " + failure);
+        Console.message("internal error: " + failure);
         for (StackTraceElement each : failure.getStackTrace()) Console.error("  at " + each);
         return ExitCode.FAULT;
     }

@@ -21,13 +21,13 @@ import picocli.CommandLine.Parameters;
 /** {@code holdfast release}. */
 @Command(
         name = "release",
-        header = "Ask the holder of a lock to release it, or take the lock away.",
+        header = "Ask the holder of a lock to release it, or force the release.",
         description = {
-            "%nAn application decides itself what it does when it is asked; \"holdfast run --yield\" ends its command."
-                    + " A lock that is taken away goes to the next in the queue at once, and the old holder may still be at"
-                    + " work: only its fencing token stops it.%n"
+            "%nAn application decides how to handle the request; \"holdfast run --yield\" terminates its"
+                    + " command. After a forced release the next waiter gets the lock at once, while the old holder"
+                    + " may still be running: only a fencing token check stops its writes.%n"
         },
-        footer = "%nExit codes: 0 if the holder is gone, 1 if nobody held the lock, 75 if it is still held.")
+        footer = "%nExit codes: 0 if the lock was released, 1 if it was not held, 75 if it is still held.")
 final class ReleaseCommand implements Callable<Integer> {
 
     private static final long PAUSE_MILLIS = 100;
@@ -35,7 +35,7 @@ final class ReleaseCommand implements Callable<Integer> {
     @Mixin
     private ServerOptions server = new ServerOptions();
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "The name.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "The name of the lock or semaphore.")
     private String name = "";
 
     @Mixin
@@ -45,16 +45,16 @@ final class ReleaseCommand implements Callable<Integer> {
             names = "--by",
             required = true,
             paramLabel = "WHO",
-            description = "Who does it, for the holder and the logs.")
+            description = "Your name, reported to the holder and in the logs.")
     private String by = "";
 
     @Option(
             names = "--ask",
             paramLabel = "TIME",
-            description = "How long the holder may take. Default: 10s; with --force no time, unless it is given.")
+            description = "How long to wait for the holder to release. Default: 10s, or 0 with --force.")
     private @Nullable Duration ask;
 
-    @Option(names = "--force", description = "Take the lock away, after the time of --ask if that is given.")
+    @Option(names = "--force", description = "Force the release, after waiting for --ask if given.")
     private boolean force;
 
     @Override
@@ -72,14 +72,15 @@ final class ReleaseCommand implements Callable<Integer> {
             NameKind kind = held.keySet().iterator().next();
             List<Holder> holders = Objects.requireNonNull(held.remove(kind));
             for (NameKind other : held.keySet())
-                Console.message(name + " is also held as another kind, which is left alone: see --kind " + other);
+                Console.message(name + " is also held as another kind, which is not released: use --kind " + other);
             Duration patience = ask != null ? ask : force ? Duration.ZERO : Duration.ofSeconds(10);
             if (!patience.isZero()) {
                 clients.requestRelease(kind.kind(), name, by);
                 if (areGone(clients, kind, holders, patience)) return 0;
             }
             if (!force) {
-                Console.message(name + " is still held by " + holders.get(0).origin() + "; --force takes it away");
+                Console.message(
+                        name + " is still held by " + holders.get(0).origin() + "; use --force to force the release");
                 return ExitCode.BUSY;
             }
             for (Holder holder : holders) clients.forceRelease(holder, by);

@@ -9,8 +9,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "resize",
         header = "Change the number of permits of a semaphore.",
-        description = "%nThe new size applies to all clients, also to those that still name an earlier one. Permits"
-                + " that are held are not taken away.%n")
+        description = "%nThe new size applies to all clients, including those that still pass an earlier size."
+                + " Permits that are held are not revoked.%n")
 final class ResizeCommand implements Callable<Integer> {
 
     @Mixin

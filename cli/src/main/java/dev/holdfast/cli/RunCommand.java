@@ -25,14 +25,14 @@ import picocli.CommandLine.Spec;
         customSynopsis = {"holdfast run [OPTIONS] NAME -- COMMAND [ARGUMENT...]", "holdfast run [OPTIONS] NAME -c TEXT"
         },
         description = {
-            "%nWaits for the lock, runs the command, and releases the lock when the command has ended. Applications that"
-                    + " use the lock of the same name wait as well.",
-            "%nThe command gets the name in HOLDFAST_LOCK, and the fencing token in HOLDFAST_TOKEN.%n"
+            "%nAcquires the lock, runs the command, and releases the lock when the command exits."
+                    + " Applications share the lock of the same name.",
+            "%nThe command gets the lock name in HOLDFAST_LOCK and the fencing token in HOLDFAST_TOKEN.%n"
         },
         footer = {
-            "%nExit codes: that of the command; 128 and the signal's number after a signal; 75 if somebody else holds the"
-                    + " lock; 69 if Redis is out of reach; 74 if the lock was lost while the command ran; 64 for wrong"
-                    + " usage; 126 and 127 if the command cannot be executed or found."
+            "%nExit codes: the command's own; 128+n after signal n; 64 for a usage error; 69 if Redis is"
+                    + " unavailable; 74 if the lock was lost or --max expired; 75 if the lock is busy; 126 if the"
+                    + " command is not executable; 127 if it is not found."
         })
 final class RunCommand implements Callable<Integer> {
 
@@ -42,38 +42,38 @@ final class RunCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Option(names = "-n", description = "Do not wait: exit with 75 if somebody else holds the lock.")
+    @Option(names = "-n", description = "Do not wait: exit with 75 if the lock is busy.")
     private boolean noWait;
 
     @Option(
             names = "-w",
             paramLabel = "TIME",
-            description = "Wait no longer than this, such as 500ms, 30s or 5m. Without -n and -w the wait has no end.")
+            description = "The wait timeout, such as 500ms, 30s or 5m. Default: wait indefinitely.")
     private @Nullable Duration wait;
 
     @Option(
             names = "--lease",
             paramLabel = "TIME",
             defaultValue = "30s",
-            description = "How long the lock stays taken after this host has crashed. Default: ${DEFAULT-VALUE}. It is"
-                    + " renewed while the command runs.")
+            description = "The lock's TTL: how long it stays held if this host crashes. It is renewed while the command"
+                    + " runs. Default: ${DEFAULT-VALUE}.")
     private Duration lease = Duration.ofSeconds(30);
 
-    @Option(names = "--max", paramLabel = "TIME", description = "End the command if it runs for longer.")
+    @Option(names = "--max", paramLabel = "TIME", description = "Terminate the command if it runs longer than this.")
     private @Nullable Duration max;
 
     @Option(
             names = "--at-least",
             paramLabel = "TIME",
-            description = "Keep the lock for this time at least. For a cron job on several hosts, whose clocks differ:"
-                    + " longer than the difference, shorter than the interval.")
+            description = "Hold the lock at least this long. For a cron job on several hosts, choose more than their"
+                    + " clock skew and less than the job's interval.")
     private @Nullable Duration atLeast;
 
     @Option(
             names = "--grace",
             paramLabel = "TIME",
-            description = "The time from TERM to KILL. Default: 5s when holdfast ends the command; no limit after a"
-                    + " signal that it only passes on.")
+            description = "The time between TERM and KILL. Default: 5s when holdfast terminates the command; unlimited"
+                    + " after a forwarded signal.")
     private @Nullable Duration grace;
 
     @ArgGroup
@@ -85,16 +85,16 @@ final class RunCommand implements Callable<Integer> {
         @Option(
                 names = "--permits",
                 paramLabel = "N",
-                description = "Let N commands run at a time: take a permit of the semaphore of this size.")
+                description = "Take a permit of a semaphore of size N, so that N commands can run concurrently.")
         private @Nullable Integer permits;
 
-        @Option(names = "--shared", description = "Take the read lock of this name, which many can hold at a time.")
+        @Option(names = "--shared", description = "Take the read lock of the read/write lock NAME.")
         private boolean shared;
 
         @Option(
                 names = "--exclusive",
-                description = "Take the write lock of this name, which excludes --shared. A lock without these two"
-                        + " options is another one.")
+                description = "Take the write lock, which excludes --shared. The lock taken without either option is a"
+                        + " separate lock.")
         private boolean exclusive;
     }
 
@@ -102,16 +102,16 @@ final class RunCommand implements Callable<Integer> {
             names = "-E",
             paramLabel = "CODE",
             defaultValue = "" + ExitCode.BUSY,
-            description = "The exit code if somebody else holds the lock. Default: ${DEFAULT-VALUE}.")
+            description = "The exit code if the lock is busy. Default: ${DEFAULT-VALUE}.")
     private int busyCode = ExitCode.BUSY;
 
-    @Option(names = "--yield", description = "End the command when somebody asks for the lock by \"holdfast release\".")
+    @Option(names = "--yield", description = "Terminate the command when \"holdfast release\" requests the lock.")
     private boolean yield;
 
     @Option(
             names = "-c",
             paramLabel = "TEXT",
-            description = "Run this text in a shell. Arguments after -- are its $1, $2, ...")
+            description = "Run TEXT with /bin/sh. Arguments after -- become $1, $2, ...")
     private @Nullable String shellText;
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the lock.")
@@ -126,9 +126,9 @@ final class RunCommand implements Callable<Integer> {
                 ? List.of()
                 : spec.root().commandLine().getParseResult().originalArgs();
         if (!command.isEmpty() && !arguments.contains("--"))
-            throw Failure.usage("write -- before the command: holdfast run " + name + " -- " + command.get(0) + " ...");
+            throw Failure.usage("put -- before the command: holdfast run " + name + " -- " + command.get(0) + " ...");
         if (sort.permits != null && sort.permits < 1) throw Failure.usage("--permits must be at least 1");
-        if (max != null && max.isZero()) throw Failure.usage("--max must be longer than zero");
+        if (max != null && max.isZero()) throw Failure.usage("--max must be greater than zero");
         int permits = sort.permits == null ? 0 : sort.permits;
         return new HeldRun(
                         () -> RedisLeaseStore.owning(server.connect()),
@@ -151,7 +151,7 @@ final class RunCommand implements Callable<Integer> {
 
     /** Zero for no wait, null for one without an end. */
     private @Nullable Duration waiting() {
-        if (noWait && wait != null) throw Failure.usage("-n and -w exclude each other");
+        if (noWait && wait != null) throw Failure.usage("-n and -w are mutually exclusive");
         return noWait ? Duration.ZERO : wait;
     }
 

@@ -9,13 +9,13 @@ import picocli.CommandLine.Parameters;
 /** Which names to show. */
 final class Selection {
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Only names that begin with this.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Only names with this prefix.")
     private String prefix = "";
 
     @Mixin
     private KindOption kind = new KindOption();
 
-    @Option(names = "--older", paramLabel = "TIME", description = "Only what has been held for this long, such as 5m.")
+    @Option(names = "--older", paramLabel = "TIME", description = "Only locks held at least this long, such as 5m.")
     private Duration older = Duration.ZERO;
 
     Listing.Query query() {

@@ -39,20 +39,17 @@ public final class ServerOptions {
     @Option(
             names = "--redis",
             paramLabel = "URI",
-            description = "The server, such as redis://localhost:6379. Other users of this host see the arguments of a"
-                    + " command: write a password into HOLDFAST_URI or a file.")
+            description = "The Redis URI, such as redis://localhost:6379. Arguments are visible to other users of this"
+                    + " host: put a URI with a password in HOLDFAST_URI or a file.")
     private @Nullable String uri;
 
-    @Option(
-            names = "--redis-file",
-            paramLabel = "FILE",
-            description = "A file with the URI of the server in its first line.")
+    @Option(names = "--redis-file", paramLabel = "FILE", description = "A file whose first line is the Redis URI.")
     private @Nullable Path file;
 
     @Option(
             names = "--namespace",
             paramLabel = "NAME",
-            description = "The namespace of the applications, if they have one.")
+            description = "The namespace (key prefix) that the applications use.")
     private @Nullable String namespace;
 
     @Spec(Spec.Target.MIXEE)
@@ -113,7 +110,7 @@ public final class ServerOptions {
                     .lines()
                     .filter(each -> !NO_URI.matcher(each).matches())
                     .findFirst()
-                    .orElseThrow(() -> Failure.usage(file + " is empty: it has no URI in it"));
+                    .orElseThrow(() -> Failure.usage(file + " is empty: it contains no URI"));
             return parse(file.toString(), line);
         } catch (IOException e) {
             throw Failure.usage("cannot read " + file + ": " + e.getClass().getSimpleName());

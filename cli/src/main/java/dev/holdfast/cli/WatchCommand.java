@@ -2,6 +2,7 @@ package dev.holdfast.cli;
 
 import dev.holdfast.cli.show.Listing;
 import dev.holdfast.cli.text.Console;
+import dev.holdfast.cli.text.Durations;
 import dev.holdfast.cli.watch.ChangeLog;
 import dev.holdfast.cli.watch.LivePage;
 import dev.holdfast.cli.watch.Screen;
@@ -20,11 +21,11 @@ import picocli.CommandLine.Spec;
 /** {@code holdfast watch}. */
 @Command(
         name = "watch",
-        header = "Show the locks and what changes, until q or Ctrl-C.",
+        header = "Monitor locks and semaphores until q or Ctrl-C.",
         description = {
-            "%nA terminal shows the locks that most wait for, and is refreshed. Piped, or with --json, each change is a"
-                    + " line: time, what happened (held, waiting or free), kind, name, how many wait, and the holder, with"
-                    + " tabs between them. What begins and ends between two looks is not seen.%n"
+            "%nOn a terminal, shows the most contended locks in a live table. When piped, prints one"
+                    + " tab-separated line per change: time, event (held, waiting or free), kind, name, number of"
+                    + " waiters, holder. A hold that starts and ends between two polls is missed.%n"
         })
 final class WatchCommand implements Callable<Integer> {
 
@@ -46,16 +47,16 @@ final class WatchCommand implements Callable<Integer> {
             names = "--every",
             paramLabel = "TIME",
             defaultValue = "2s",
-            description = "How long to wait between two looks; longer if there are so many keys that a look takes more"
-                    + " than a quarter of it. Default: ${DEFAULT-VALUE}.")
+            description = "The polling interval. It is extended if a scan takes more than a quarter of it. Default:"
+                    + " ${DEFAULT-VALUE}.")
     private Duration every = Duration.ofSeconds(2);
 
-    @Option(names = "--json", description = "Write a JSON object for each change, one a line.")
+    @Option(names = "--json", description = "Print one JSON object per change, one per line.")
     private boolean json;
 
     @Override
     public Integer call() throws InterruptedException {
-        if (every.compareTo(SHORTEST) < 0) throw Failure.usage("--every is 100ms at least");
+        if (every.compareTo(SHORTEST) < 0) throw Failure.usage("--every must be at least 100ms");
         try (LockStore locks = LockStore.open(server);
                 View view = view()) {
             Listing listing = locks.listing();
@@ -65,7 +66,7 @@ final class WatchCommand implements Callable<Integer> {
                 try {
                     open = view.show(listing, selection.query());
                 } catch (BackendUnavailableException e) {
-                    view.outage(String.valueOf(e.getMessage()));
+                    view.outage(Durations.withoutIso(String.valueOf(e.getMessage())));
                 }
                 Duration pause = Duration.ofNanos((System.nanoTime() - start) * (SHARE - 1));
                 open = open && view.pause(pause.compareTo(every) > 0 ? pause : every);

@@ -91,7 +91,7 @@ class DoctorTest {
             LongFunction<String> startedHoursAgo =
                     hours -> " " + standing.get(1) + " " + (Long.parseLong(standing.get(2)) - hours * 3_600_000_000L);
             member.command("SET", key, standing.get(0) + startedHoursAgo.apply(11));
-            assertFinds("quorum", "emptied 11h 00m ago", member.uri(), option);
+            assertFinds("quorum", "flushed 11h 00m ago", member.uri(), option);
             member.command("SET", key, standing.get(0) + startedHoursAgo.apply(13));
             assertThat(problems(member.uri(), option)).isEmpty();
             assertThat(Output.of("doctor", "--redis", member.uri(), option).text())
@@ -114,7 +114,7 @@ class DoctorTest {
         RedisServer gone = RedisServer.start();
         gone.close();
         await().until(() ->
-                problems(gone.uri()).get(0).get("text").getAsString().startsWith("no server answers at"));
+                problems(gone.uri()).get(0).get("text").getAsString().startsWith("cannot connect to"));
         assertFinds("reachable", gone.host() + ":" + gone.port(), gone.uri());
     }
 
@@ -123,7 +123,7 @@ class DoctorTest {
         try (RedisServer frozen = RedisServer.start()) {
             frozen.freeze();
             try {
-                assertFinds("reachable", "does not answer", frozen.uri());
+                assertFinds("reachable", "does not respond", frozen.uri());
             } finally {
                 frozen.thaw();
             }
@@ -133,8 +133,8 @@ class DoctorTest {
     @Test
     void findsAWrongAndAMissingPasswordAndPrintsNone() {
         try (RedisServer locked = RedisServer.start("--requirepass", "right", "--appendonly", "yes")) {
-            assertFinds("password", "refuses the user or the password", locked.uri("default", "secret-but-wrong"));
-            assertFinds("password", "wants a password", locked.uri());
+            assertFinds("password", "rejects the username or password", locked.uri("default", "secret-but-wrong"));
+            assertFinds("password", "requires a password", locked.uri());
             assertThat(Output.of("doctor", "--redis", locked.uri("default", "secret-but-wrong"))
                             .text())
                     .doesNotContain("secret-but-wrong");
@@ -192,7 +192,7 @@ class DoctorTest {
     @Test
     void findsAReplicaInPlaceOfThePrimary() {
         try (RedisServer replica = server.startReplica("--appendonly", "yes")) {
-            assertFinds("role", "it is a replica of " + server.host() + ":" + server.port(), replica.uri());
+            assertFinds("role", "is a replica of " + server.host() + ":" + server.port(), replica.uri());
         }
     }
 
@@ -221,7 +221,7 @@ class DoctorTest {
         try (RedisServer blocked = RedisServer.start();
                 BusyServer endless = new BusyServer(blocked)) {
             assertThat(endless).isNotNull();
-            assertFinds("script", "runs a script that blocks all others", blocked.uri());
+            assertFinds("script", "is blocked by a running script", blocked.uri());
         }
     }
 

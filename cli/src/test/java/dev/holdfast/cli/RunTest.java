@@ -250,7 +250,7 @@ class RunTest {
         locks.inspector().forceRelease(Kind.LOCK, "job", "the test");
         assertThat(run.exitCode()).isEqualTo(ExitCode.LOST);
         awaitEnd(child);
-        assertThat(run.output()).contains("somebody has taken away", "sent KILL to " + child);
+        assertThat(run.output()).contains("was force-released", "sent KILL to " + child);
         assertThat(run.output().lines()).allMatch(line -> line.startsWith("holdfast: ") || line.equals("Terminated"));
     }
 

@@ -18,7 +18,7 @@ final class QuorumCheck {
     /** The member abstains for one longest lease. The others admit it after 1.2, and all clients know that after 1.3. */
     private static final int PERCENT_OF_LONGEST_LEASE = 130;
 
-    private static final String WAIT = "Do not restart another member of the quorum until this one counts.";
+    private static final String WAIT = "Do not restart another quorum member until this member's votes count.";
 
     private QuorumCheck() {}
 
@@ -37,15 +37,15 @@ final class QuorumCheck {
         if (!fields.group(1).equals(runId) || age.isNegative())
             return Optional.of(Finding.problem(
                     "quorum",
-                    "it is a quorum member that was restarted, or whose clock was set back: its votes count "
-                            + Durations.text(wait) + " after the next request of a client",
+                    "this quorum member was restarted, or its clock was set back: its votes count "
+                            + Durations.text(wait) + " after the next request from a client",
                     WAIT));
         if (age.compareTo(wait) < 0)
             return Optional.of(Finding.problem(
                     "quorum",
-                    "it is a quorum member that was started or emptied " + Durations.text(age)
-                            + " ago: its votes count in " + Durations.text(wait.minus(age)),
+                    "this quorum member was started or flushed " + Durations.text(age) + " ago: its votes count in "
+                            + Durations.text(wait.minus(age)),
                     WAIT));
-        return Optional.of(Finding.ok("quorum", "it is a quorum member, and its votes count"));
+        return Optional.of(Finding.ok("quorum", "quorum member: its votes count"));
     }
 }

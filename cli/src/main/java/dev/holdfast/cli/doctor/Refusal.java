@@ -1,5 +1,6 @@
 package dev.holdfast.cli.doctor;
 
+import dev.holdfast.cli.text.Durations;
 import dev.holdfast.redis.connection.Address;
 
 /** Explains why a server cannot be used at all. */
@@ -11,33 +12,35 @@ final class Refusal {
         if (message.contains("BUSY"))
             return Finding.problem(
                     "script",
-                    server + " runs a script that blocks all others",
-                    "redis-cli SCRIPT KILL ends it, unless it has written already. SLOWLOG GET names it. It is none of"
-                            + " Holdfast's, which take microseconds.");
+                    server + " is blocked by a running script",
+                    "Stop it with redis-cli SCRIPT KILL, which works unless it has already written. SLOWLOG GET"
+                            + " identifies it. Holdfast's own scripts take microseconds.");
         if (message.contains("WRONGPASS")
                 || message.contains("invalid password")
                 || message.contains("invalid username"))
             return Finding.problem(
                     "password",
-                    server + " refuses the user or the password",
-                    "Check the URI. In a password / is written %2F, ? %3F, # %23 and % %25.");
+                    server + " rejects the username or password",
+                    "Check the URI. In a password, encode / as %2F, ? as %3F, # as %23 and % as %25.");
         if (message.contains("NOAUTH"))
             return Finding.problem(
-                    "password", server + " wants a password", "Write it into the URI: redis://user:password@host:6379");
+                    "password", server + " requires a password", "Add it to the URI: redis://user:password@host:6379");
         if (message.contains("NOPERM"))
             return Finding.problem(
-                    "rights", server + " refuses: " + message, "Grant what docs/security.md lists for every client.");
+                    "rights",
+                    server + " denies access: " + message,
+                    "Grant the ACL permissions that docs/security.md lists for every client.");
         if (message.contains("LOADING"))
-            return Finding.problem("loading", server + " is loading its data", "Wait until it has done so.");
+            return Finding.problem("loading", server + " is loading its data", "Wait until loading has finished.");
         if (message.contains("no answer within") || message.contains("Read timed out"))
             return Finding.problem(
                     "reachable",
-                    server + " accepts connections but does not answer",
-                    "It may be stopped, swapping, or run a script of somebody: try redis-cli SCRIPT KILL.");
+                    server + " accepts connections but does not respond",
+                    "It may be paused, swapping, or blocked by a script: try redis-cli SCRIPT KILL.");
         return Finding.problem(
                 "reachable",
-                "no server answers at " + server + (message.contains("Failed to connect") ? "" : ": " + message),
-                "Is it running? Are host and port right, and does it listen on that address? For TLS the URI begins with"
-                        + " rediss:");
+                "cannot connect to " + server
+                        + (message.contains("Failed to connect") ? "" : ": " + Durations.withoutIso(message)),
+                "Check that Redis is running and listens on this host and port. For TLS, use a rediss:// URI.");
     }
 }

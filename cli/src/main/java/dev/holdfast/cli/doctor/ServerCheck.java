@@ -58,7 +58,7 @@ final class ServerCheck {
         if (info.fields().isEmpty()) {
             findings.add(Finding.note(
                     "info",
-                    address + " does not let this user see its settings: it may evict locks, or forget them",
+                    address + " denies INFO to this user: eviction and persistence were not checked",
                     "ACL SETUSER " + Objects.requireNonNullElse(name(), "NAME") + " +info"));
         } else {
             version(info);
@@ -84,14 +84,14 @@ final class ServerCheck {
         }
         nanos.sort(null);
         Duration median = Duration.ofNanos(nanos.get(PINGS / 2));
-        String text = String.format(Locale.ROOT, "%s answers in %.1f ms", address, median.toNanos() / 1e6);
+        String text = String.format(Locale.ROOT, "%s responds in %.1f ms", address, median.toNanos() / 1e6);
         findings.add(
                 median.compareTo(SLOW) < 0
                         ? Finding.ok("reachable", text)
                         : Finding.note(
                                 "reachable",
                                 text,
-                                "Each acquisition takes at least that long. Is the server far away, busy or swapping?"));
+                                "Every acquisition takes at least that long. Check network latency, server load and swapping."));
     }
 
     private void checkClock() {
@@ -108,14 +108,15 @@ final class ServerCheck {
                 ? Duration.between(after, there)
                 : there.isBefore(before) ? Duration.between(there, before) : Duration.ZERO;
         if (ahead.compareTo(CLOCKS_APART) < 0) {
-            findings.add(Finding.ok("clock", "its clock agrees with the one of this host"));
+            findings.add(Finding.ok("clock", "no clock skew between the server and this host"));
             return;
         }
         findings.add(Finding.problem(
                 "clock",
-                "its clock is " + Durations.text(ahead) + (there.isAfter(after) ? " ahead of" : " behind")
-                        + " the one of this host",
-                "Let chronyd or ntpd set both, slowly: a step of the server's clock ends leases early."));
+                "clock skew: the server's clock is " + Durations.text(ahead)
+                        + (there.isAfter(after) ? " ahead of" : " behind") + " this host",
+                "Synchronize both with chronyd or ntpd, by slewing: a forward step of the server's clock"
+                        + " expires leases early."));
     }
 
     private ServerInfo info() {
@@ -140,19 +141,19 @@ final class ServerCheck {
         if (info.get("role").equals("slave")) {
             findings.add(Finding.problem(
                     "role",
-                    "it is a replica of " + info.get("master_host") + ":" + info.get("master_port")
-                            + ", and takes no writes",
-                    "Give the address of the primary, or of the Sentinels: redis-sentinel://host1,host2/0#name"));
+                    "the server is a replica of " + info.get("master_host") + ":" + info.get("master_port")
+                            + " and rejects writes",
+                    "Connect to the primary, or to the Sentinels: redis-sentinel://host1,host2/0#name"));
             return;
         }
         String replicas = info.get("connected_slaves");
-        findings.add(Finding.ok(
-                "role", "it is a primary with " + replicas + (replicas.equals("1") ? " replica" : " replicas")));
+        findings.add(
+                Finding.ok("role", "primary with " + replicas + (replicas.equals("1") ? " replica" : " replicas")));
         if (!replicas.equals("0") && info.get("min_slaves_good_slaves").isEmpty())
             findings.add(Finding.note(
                     "replicas",
-                    "a primary that is cut off from its replicas goes on granting locks",
-                    "CONFIG SET min-replicas-to-write 1 stops it."));
+                    "split brain: a primary that is cut off from its replicas keeps granting locks",
+                    "CONFIG SET min-replicas-to-write 1 prevents that."));
     }
 
     /** What CONFIG says; empty if this user, or the service, does not allow it. */
@@ -168,24 +169,24 @@ final class ServerCheck {
     /** How to change a setting: services have a place of their own for that. */
     private String change(String name, String value) {
         return setting(name).isEmpty()
-                ? "Set " + name + " to " + value + " where the service or its administrator does: docs/hosted.md."
-                : "CONFIG SET " + name + " " + value + ", and CONFIG REWRITE.";
+                ? "Set " + name + " to " + value
+                        + " in your provider's settings, or ask the administrator: see docs/hosted.md."
+                : "CONFIG SET " + name + " " + value + ", then CONFIG REWRITE.";
     }
 
     private void eviction(ServerInfo info) {
         String policy = info.get("maxmemory_policy");
         if (policy.isEmpty()) policy = setting("maxmemory-policy");
         if (policy.equals("noeviction")) {
-            findings.add(Finding.ok("eviction", "it never evicts a lock"));
+            findings.add(Finding.ok("eviction", "eviction is off (noeviction)"));
             return;
         }
         findings.add(Finding.problem(
                 "eviction",
                 policy.isEmpty()
-                        ? "it does not say whether it evicts keys when its memory is full, live locks among them"
-                        : "it evicts keys when its memory is full, live locks among them: maxmemory-policy is "
-                                + policy,
-                change("maxmemory-policy", "noeviction") + " A cache belongs on a server of its own."));
+                        ? "the eviction policy is unknown: held locks may be evicted when memory is full"
+                        : "held locks can be evicted when memory is full: maxmemory-policy is " + policy,
+                change("maxmemory-policy", "noeviction") + " Run caches on a separate server."));
     }
 
     private Optional<Finding> quorum(ServerInfo info) {
@@ -205,18 +206,20 @@ final class ServerCheck {
         if (enabled.isEmpty())
             findings.add(Finding.note(
                     "persistence",
-                    "it does not say whether it keeps the locks over a restart",
-                    "Look at the persistence of the service: docs/hosted.md."));
+                    "persistence is unknown: locks may not survive a restart",
+                    "Check your provider's persistence settings: see docs/hosted.md."));
         else if (enabled.equals("0"))
             findings.add(Finding.problem(
                     "persistence",
-                    "after a restart it has forgotten the locks that others still hold: appendonly is off",
+                    "a restart loses locks that are still held: appendonly is off",
                     change("appendonly", "yes")));
         else if (info.get("aof_last_write_status").equals("err")
                 || info.get("rdb_last_bgsave_status").equals("err"))
             findings.add(Finding.problem(
-                    "persistence", "it cannot save its data", "Is the disk full, or the directory not writable?"));
-        else findings.add(Finding.ok("persistence", "it keeps the locks over a restart"));
+                    "persistence",
+                    "the last write to disk failed",
+                    "Check free disk space and the permissions of the data directory."));
+        else findings.add(Finding.ok("persistence", "locks survive a restart (appendonly is on)"));
     }
 
     /** The user whose rights matter; null if the server does not tell who is connected. */
@@ -232,11 +235,11 @@ final class ServerCheck {
     private void rights() {
         String name = name();
         if (name == null) {
-            findings.add(
-                    Finding.note(
-                            "rights",
-                            "the rights of this user cannot be seen: the server refuses ACL",
-                            "As an administrator: holdfast doctor --user NAME. A service that has no users of yours needs none."));
+            findings.add(Finding.note(
+                    "rights",
+                    "ACL permissions were not checked: the server rejects the ACL command",
+                    "As an administrator, run holdfast doctor --user NAME. Not needed if your provider has no ACL"
+                            + " users."));
             return;
         }
         try {
@@ -244,15 +247,16 @@ final class ServerCheck {
         } catch (HoldfastException e) {
             findings.add(Finding.note(
                     "rights",
-                    "the rights of " + name + " were not checked: " + e.getMessage(),
-                    "As an administrator: holdfast doctor --user " + name + ". Needs Redis 7."));
+                    "the ACL permissions of " + name + " were not checked: " + e.getMessage(),
+                    "As an administrator, run holdfast doctor --user " + name + ". Requires Redis 7."));
             return;
         }
         Map<String, List<String>> missing = new Rights(server, name).missing();
         missing.forEach((feature, rules) -> findings.add(Finding.problem(
                 "rights",
-                name + " lacks rights for " + feature,
+                name + " lacks ACL permissions for " + feature,
                 "ACL SETUSER " + name + " " + String.join(" ", rules))));
-        if (missing.isEmpty()) findings.add(Finding.ok("rights", name + " may use locks and counters"));
+        if (missing.isEmpty())
+            findings.add(Finding.ok("rights", name + " has the ACL permissions for locks and counters"));
     }
 }

@@ -144,7 +144,7 @@ final class Guardian {
             if (watched != null && !line.equals(watched)) write(watched);
             write(line);
         } catch (IOException e) {
-            Console.message("nothing ends the command if holdfast is killed or stands still: cannot start /bin/sh");
+            Console.message("cannot start /bin/sh: the command will not be terminated if holdfast is killed or stalls");
         }
     }
 

@@ -105,7 +105,7 @@ public final class HeldRun {
         ReleaseOutcome outcome = lease.release();
         if (exitCode.isEmpty()) return ExitCode.LOST;
         if (outcome == ReleaseOutcome.EXPIRED || outcome == ReleaseOutcome.LOST) {
-            Console.message("the lock " + request.name() + " was lost before " + words.get(0) + " had ended");
+            Console.message("the lock " + request.name() + " was lost before " + words.get(0) + " exited");
             return ExitCode.LOST;
         }
         return exitCode.getAsInt();

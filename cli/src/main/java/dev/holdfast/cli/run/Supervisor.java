@@ -82,8 +82,8 @@ final class Supervisor {
             if (!asked && releaseRequest.isDone() && !releaseRequest.isCompletedExceptionally()) {
                 asked = true;
                 if (limits.yields()) terminate();
-                Console.message(releaseRequest.join() + " asks for " + name
-                        + (limits.yields() ? ": the command is ended" : ""));
+                Console.message(releaseRequest.join() + " requests the release of " + name
+                        + (limits.yields() ? ": terminating the command" : ""));
             }
             if (now() >= Math.min(graceEnd, leaseEnd - reserve / 5)) kill();
             // What survives KILL, such as a process of another user, keeps the lock as long as there is one.
@@ -112,8 +112,8 @@ final class Supervisor {
                 .toCompletableFuture()
                 .completeOnTimeout(LossCause.EXPIRED, lease.isHeld() ? 0 : reserve / 4, TimeUnit.NANOSECONDS)
                 .join();
-        if (cause == LossCause.REVOKED) return ", which somebody has taken away";
-        return cause == LossCause.REFUSED ? ", which Redis has forgotten" : ", which Redis does not renew";
+        if (cause == LossCause.REVOKED) return ", which was force-released";
+        return cause == LossCause.REFUSED ? ", which no longer exists in Redis" : ", which could not be renewed";
     }
 
     /** The guardian acts a little later than this process, which can say why, and with time to spare for KILL. */
@@ -127,7 +127,7 @@ final class Supervisor {
     private void abort(Supplier<String> reason) {
         aborted = true;
         terminate();
-        Console.message(program + " " + reason.get() + ": it is ended");
+        Console.message(program + " " + reason.get() + ": terminating it");
     }
 
     private void terminate() {
@@ -145,7 +145,7 @@ final class Supervisor {
         Console.message("sent KILL to " + names(killed) + ": "
                 + (killedAt >= graceEnd
                         ? "the grace period of " + Durations.text(limits.graceOrDefault()) + " has expired"
-                        : "the lease of " + name + " allows no more time"));
+                        : "the lease of " + name + " is expiring"));
     }
 
     /** After the command's own exit: whether no process is left for which the lock has to stay held. */

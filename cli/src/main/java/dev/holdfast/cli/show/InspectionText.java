@@ -20,7 +20,7 @@ public final class InspectionText {
         lines.add((NameKind.of(subject.kind()) == NameKind.rw ? "read/write lock '" + subject.name() + "'" : subject)
                 + (inspection.size() > 0 ? ", " + permits(inspection.size()) : "")
                 + (inspection.isHeld() ? "" : ", held by nobody")
-                + (inspection.complete() ? "" : ", not all listed"));
+                + (inspection.complete() ? "" : ", list incomplete"));
         for (Inspection.Holder holder : inspection.holders())
             lines.add("  held by " + holder.origin() + share(holder.subject().kind(), holder.permits())
                     + (holder.fencingToken().isPresent()

@@ -61,7 +61,7 @@ public final class LivePage implements View {
         List<String> lines = new ArrayList<>();
         int all = result.entries().size() + result.omitted();
         lines.add(time() + "  " + server + "  " + (all == 1 ? "1 name" : all + " names")
-                + " held or waited for  (q quits)");
+                + " with holders or waiters (q quits)");
         lines.add("");
         if (all > 0) lines.addAll(Entry.table(result.entries()));
         if (result.omitted() > 0) lines.add("and " + result.omitted() + " more");
