@@ -10,17 +10,17 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param uri Address of the Redis server, such as redis://localhost:6379. By default, the application's own Redis
  *     client is used.
- * @param client Name of the bean whose Redis client to use, if there are several: a LettuceConnectionFactory or a
+ * @param client Name of the Redis client bean to use if there are several: a LettuceConnectionFactory or a
  *     RedissonClient.
- * @param application Name of the application, which the endpoint shows for each holder, and to which idempotency
- *     keys belong. By default, spring.application.name.
- * @param namespace What all keys and channels begin with. None by default.
- * @param patience For how long calls retry while the server does not carry out their requests.
- * @param tokenMemory For how long Redis keeps the last fencing token of a name after its release.
- * @param commandTimeout How long to wait for the answer to a command.
- * @param adviceOrder Place of the locks among the advice of a method, as a number of Spring's Ordered. By default 2147483547,
- *     which is outside of transactions and caches.
- * @param failFast Whether the application stops if Redis cannot be reached at start. If not, it connects later.
+ * @param application Application name, shown for each holder in the actuator endpoint and used to scope idempotency
+ *     keys. By default, spring.application.name.
+ * @param namespace Prefix for all keys and pub/sub channels. None by default.
+ * @param patience Retry timeout: how long calls retry while Redis is unavailable.
+ * @param tokenMemory How long Redis keeps the last fencing token of a name after its release.
+ * @param commandTimeout How long to wait for the reply to a command.
+ * @param adviceOrder Order of the locking advice relative to other aspects. By default 2147483547, which runs outside
+ *     of transactions and caches.
+ * @param failFast Whether startup fails if Redis is unreachable. If false, the client connects in the background.
  */
 @ConfigurationProperties(prefix = "holdfast", ignoreUnknownFields = false)
 record HoldfastProperties(
