@@ -55,6 +55,9 @@ class CronJobTest {
                     .as("a cluster that starts later")
                     .isZero();
             assertThat(runs()).isEqualTo(2);
+            assertThat(Long.parseLong(redis.command("TTL", "holdfast:{monday}:lock")))
+                    .as("seconds for which a late cluster still skips the report")
+                    .isGreaterThan(1800);
 
             assertThat(pod(redis, "tuesday", 100)).as("fails the Job").isEqualTo(1);
             assertThat(runs()).isEqualTo(5);
@@ -66,6 +69,11 @@ class CronJobTest {
             assertThat(pod(redis, "wednesday", 0)).isZero();
             assertThat(runs()).isEqualTo(6);
         }
+    }
+
+    @Test
+    void allClustersUseTheSameTimeZone() throws IOException {
+        assertThat(field("timeZone")).startsWith("Etc/UTC");
     }
 
     @Test
