@@ -1,8 +1,10 @@
 package dev.holdfast.bench;
 
+import dev.holdfast.bench.Session.Selection;
 import dev.holdfast.bench.report.Figures;
 import dev.holdfast.bench.report.Overview;
 import dev.holdfast.bench.report.Pages;
+import dev.holdfast.bench.trial.Fleet;
 import dev.holdfast.bench.trial.Growth;
 import dev.holdfast.bench.trial.RoundPlan;
 import dev.holdfast.bench.trial.Work;
@@ -36,49 +38,59 @@ import picocli.CommandLine.Spec;
         version = "Holdfast benchmarks 0.1.0",
         sortOptions = false,
         usageHelpAutoWidth = true,
-        header = {"What Holdfast costs, beside bare Lettuce, Redisson, Spring Integration and ShedLock.", ""},
+        header = {"Benchmarks Holdfast against Redisson, Spring Integration, ShedLock and bare Lettuce.", ""},
         descriptionHeading = "%n",
         description = {
-            "All libraries take turns at the same work on one Redis, in several rounds. Ratios are taken round by round, and "
-                    + "mean more than the figures of one machine. Nothing else should run meanwhile.",
+            "The libraries take turns on one Redis, in several rounds. Ratios are computed per round, and carry over to other "
+                    + "machines better than absolute figures. Keep the machine otherwise idle.",
             "",
-            "On two cores a full run takes some hours, and --quick up to half an hour.",
+            "Without options, it measures everything on docs/performance.md in about half an hour, and rewrites that page. "
+                    + "The full report is saved under target/bench after every step.",
+            "",
+            "The fleet benchmarks start their own servers, and need a limit of 10 000 open files (ulimit -Hn).",
             ""
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:everything was measured, whether it met its target or not",
-            "1:something could not be measured",
-            "2:there was no run: bad option, unknown work, Redis unreachable"
+            "0:all benchmarks ran, whether or not they met their targets",
+            "1:at least one benchmark failed or was skipped",
+            "2:nothing ran: invalid option, unknown benchmark, or Redis unreachable"
         },
         footer = {
             "",
             "Examples:",
             "  ./demo bench --quick",
-            "  ./demo bench --quick --out docs/performance.md",
+            "  ./demo bench --only fleet",
             "  ./demo bench --quick --only one-lock --only jvms-1-0ms",
-            "  ./demo bench --render docs/performance/figures.json --out docs/performance.md",
+            "  ./demo bench --render target/bench/performance/figures.json",
             "  java -cp tools/benchmarks/target/holdfast-bench.jar org.openjdk.jmh.Main -h"
         })
 public final class Bench implements Callable<Integer> {
 
     private static final Path PAGE = Path.of("docs", "performance.md");
+    private static final Path REPORTS = Path.of("target", "bench");
 
     @Option(
             names = "--quick",
-            description = "up to half an hour: short rounds, and only what the first page of the report shows")
+            description = "about 10 minutes: short rounds, no added latency, fleets of up to 100 clients")
     boolean quick;
+
+    @Option(names = "--all", description = "run every benchmark, not only those on the page; takes hours")
+    boolean all;
 
     @Option(
             names = "--only",
             paramLabel = "NAME",
-            description = "only works whose name begins like this; may be repeated (see --list)")
+            description = "run only the benchmarks whose name starts with NAME; repeatable (see --list)")
     List<String> only = new ArrayList<>();
 
-    @Option(names = "--list", description = "only list the works")
+    @Option(names = "--list", description = "list the benchmarks and exit")
     boolean list;
 
-    @Option(names = "--redis", paramLabel = "URI", description = "use this server instead of starting one")
+    @Option(
+            names = "--redis",
+            paramLabel = "URI",
+            description = "use this server instead of starting one; skips the fleets unless --only names them")
     @Nullable
     String redis;
 
@@ -86,28 +98,37 @@ public final class Bench implements Callable<Integer> {
             names = "--delay",
             split = ",",
             paramLabel = "MS",
-            description = "round trips to add, in milliseconds (default: 0 with --only or --quick, else 0,0.5,2)")
+            description =
+                    "latency to add per round trip, in ms (default: 0,0.5; 0 with --only or --quick; 0,0.5,2 with --all)")
     List<Double> delays = new ArrayList<>();
 
-    @Option(names = "--rounds", paramLabel = "N", description = "counted rounds, 1 to 100 (default: 3 quick, 5 full)")
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            description = "measured rounds, 1 to 100 (default: 5; 3 with --quick)")
     @Nullable
     Integer rounds;
 
-    @Option(names = "--millis", paramLabel = "N", description = "length of a round (default: 400 quick, 1000 full)")
+    @Option(
+            names = "--millis",
+            paramLabel = "N",
+            description =
+                    "length of a round; warm-ups and fleet windows scale with it (default: 1000; 400 with --quick)")
     @Nullable
     Integer millis;
 
     @Option(
             names = "--minutes",
             paramLabel = "N",
-            description = "start nothing more after this time, 1 to 600 (default: 28 with --quick, else no limit)")
+            description =
+                    "start no benchmark after this time, 1 to 600 (default: 33; 600 with --all, --only or longer rounds)")
     @Nullable
     Integer minutes;
 
     @Option(
             names = "--render",
             paramLabel = "FILE",
-            description = "measure nothing: write the report again from the figures of an earlier run")
+            description = "measure nothing; rewrite the page and the report from the figures.json of an earlier run")
     @Nullable
     Path stored;
 
@@ -115,17 +136,15 @@ public final class Bench implements Callable<Integer> {
             names = "--out",
             paramLabel = "FILE",
             description =
-                    "write the report there, in Markdown: FILE.md with an overview, FILE-details.md, and a directory FILE with "
-                            + "plots and figures (default: docs/performance.md if everything is measured, no report with --quick or "
-                            + "--only)")
+                    "write the Markdown report there: FILE.md, FILE-details.md, and a directory FILE with plots and "
+                            + "figures (default: target/bench/performance.md; partial.md with --quick or --only)")
     @Nullable
     Path page;
 
     @Option(
             names = "--profile",
             paramLabel = "DIR",
-            description =
-                    "record one more round of Holdfast with the JDK's flight recorder, and list the hottest methods")
+            description = "record an extra round of Holdfast with Java Flight Recorder, and list the hottest methods")
     @Nullable
     Path profile;
 
@@ -167,30 +186,70 @@ public final class Bench implements Callable<Integer> {
             return 0;
         }
         if (stored != null) {
-            Pages.write(figures(stored), page == null ? PAGE : page);
+            write(figures(stored));
             return 0;
         }
         RoundPlan plan = new RoundPlan(
                 1,
                 number("--rounds", rounds, quick ? 3 : 5, 1, 100),
                 Duration.ofMillis(number("--millis", millis, quick ? 400 : 1_000, 10, 600_000)));
-        // The last work may take some minutes more.
-        int limit = number("--minutes", minutes, quick && only.isEmpty() ? 28 : 600, 1, 600);
-        List<Work> works = works();
-        List<Growth> curves = Growth.all().stream()
-                .filter(curve -> isChosen(curve.id()))
-                .map(curve -> quick ? curve.shorter() : curve)
-                .toList();
-        if (curves.isEmpty() && works.isEmpty()) {
-            throw bad("no work is named " + String.join(" or ", only) + "; there are "
-                    + String.join(", ", names().toList()));
-        }
+        boolean longer = plan.rounds() > 5 || plan.time().toMillis() > 1_000;
+        int limit = number("--minutes", minutes, isOverview() && !longer ? 33 : 600, 1, 600);
+        Selection selection = selection();
         Figures figures;
         try (Session session = new Session(server(), plan, Duration.ofMinutes(limit), profile, out)) {
-            figures = session.run(works, curves, command());
+            figures = session.run(selection, command(), this::save);
         }
-        if (page != null || !quick && only.isEmpty()) Pages.write(figures, page == null ? PAGE : page);
+        write(figures);
         return figures.failures().isEmpty() ? 0 : 1;
+    }
+
+    private Selection selection() {
+        List<Work> works = works();
+        List<Fleet> fleets = Fleet.all().stream()
+                .filter(fleet -> fleet.ids().stream().anyMatch(this::isChosen) && (redis == null || !only.isEmpty()))
+                .toList();
+        List<Growth> curves = Growth.all().stream()
+                .filter(curve -> isChosen(curve.id()))
+                .map(curve -> quick || isOverview() ? curve.shorter() : curve)
+                .toList();
+        if (works.isEmpty() && fleets.isEmpty() && curves.isEmpty()) {
+            throw bad("no benchmark is named " + String.join(" or ", only) + "; the names are "
+                    + String.join(", ", names().toList()));
+        }
+        return new Selection(works, fleets, quick ? List.of(10, 100) : List.of(10, 100, 1_000), curves);
+    }
+
+    /** Whether only the benchmarks and libraries of the overview are measured. */
+    private boolean isOverview() {
+        return !all && only.isEmpty();
+    }
+
+    /** The manual gets only the overview; the details stay out of version control. */
+    private boolean updatesManual() {
+        if (page == null) return !quick && isOverview();
+        return page.toAbsolutePath().normalize().equals(PAGE.toAbsolutePath());
+    }
+
+    private Path report() {
+        if (page != null && !updatesManual()) return page;
+        return REPORTS.resolve(quick || !only.isEmpty() ? "partial.md" : "performance.md");
+    }
+
+    private void save(Figures figures) {
+        try {
+            Pages.write(figures, report());
+        } catch (IOException unwritable) {
+            throw new UncheckedIOException("cannot write the report: " + unwritable, unwritable);
+        }
+    }
+
+    private void write(Figures figures) throws IOException {
+        save(figures);
+        if (updatesManual()) Pages.writeOverview(figures, PAGE);
+        PrintWriter out = spec.commandLine().getOut();
+        out.println("Wrote " + report() + (updatesManual() ? " and " + PAGE : ""));
+        out.flush();
     }
 
     private Figures figures(Path file) {
@@ -211,7 +270,7 @@ public final class Bench implements Callable<Integer> {
             throw bad("--redis: " + noAddress.getMessage());
         }
         if (given.plainServer().isEmpty() && usedDelays().stream().anyMatch(delay -> delay > 0))
-            throw bad("latency can be added only to one server over TCP without TLS: say --delay 0");
+            throw bad("latency can be added only to one server over TCP without TLS: use --delay 0");
         // For the works whose contenders know such addresses.
         if (given.socket() != null || given.primary() != null) return redis;
         if (given.hosts().size() > 1) throw bad("--redis must name one server, not a cluster");
@@ -226,7 +285,8 @@ public final class Bench implements Callable<Integer> {
 
     private List<Double> usedDelays() {
         if (!delays.isEmpty()) return delays;
-        return quick || !only.isEmpty() ? List.of(0.0) : List.of(0.0, 0.5, 2.0);
+        if (quick || !only.isEmpty()) return List.of(0.0);
+        return all ? List.of(0.0, 0.5, 2.0) : List.of(0.0, 0.5);
     }
 
     private List<Work> works() {
@@ -236,17 +296,21 @@ public final class Bench implements Callable<Integer> {
             works.addAll(delay == 0 ? Works.all() : Works.delayed(delay));
         }
         works.removeIf(work -> !isChosen(work.id()));
-        if (quick) works.replaceAll(Work::mainContenders);
+        if (isOverview()) works.replaceAll(Work::overviewContenders);
+        else if (quick) works.replaceAll(Work::mainContenders);
         return works;
     }
 
     private boolean isChosen(String id) {
-        return only.isEmpty() ? !quick || Overview.includes(id) : only.stream().anyMatch(id::startsWith);
+        return only.isEmpty() ? all || Overview.includes(id) : only.stream().anyMatch(id::startsWith);
     }
 
     private static Stream<String> names() {
-        return Stream.concat(
-                Works.all().stream().map(Work::id), Growth.all().stream().map(Growth::id));
+        return Stream.of(
+                        Works.all().stream().map(Work::id),
+                        Fleet.all().stream().flatMap(fleet -> fleet.ids().stream()),
+                        Growth.all().stream().map(Growth::id))
+                .flatMap(ids -> ids);
     }
 
     /** The value of an option, or the usual one if it is not given. */

@@ -7,6 +7,8 @@ import dev.holdfast.bench.report.Machine;
 import dev.holdfast.bench.report.Numbers;
 import dev.holdfast.bench.report.Ratio;
 import dev.holdfast.bench.report.Sample;
+import dev.holdfast.bench.subject.Action;
+import dev.holdfast.bench.trial.Fleet;
 import dev.holdfast.bench.trial.Growth;
 import dev.holdfast.bench.trial.Meter;
 import dev.holdfast.bench.trial.Profile;
@@ -30,9 +32,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +48,12 @@ final class Session implements AutoCloseable {
 
     /** A contender that is ready, with the results of its rounds. */
     private record Runner(String name, Trial trial, List<Sample> rounds) {}
+
+    /** What a run measures. */
+    record Selection(List<Work> works, List<Fleet> fleets, List<Integer> fleetSizes, List<Growth> curves) {}
+
+    /** A part of the run that succeeds or fails by itself. */
+    private record Step(String id, String title, Duration estimate, Action task) {}
 
     private final long begin = System.nanoTime();
     private final @Nullable LocalRedis own;
@@ -84,22 +93,86 @@ final class Session implements AutoCloseable {
         this.out = out;
     }
 
-    /** @param command that started the run */
-    Figures run(List<Work> works, List<Growth> curves, String command) throws IOException, InterruptedException {
-        String server = meter.server() + (own == null ? ", given" : ", started for the run, on the same machine");
+    /**
+     * Measures the tables first, then the fleets, then the remaining points of the curves.
+     *
+     * @param command that started the run
+     * @param save receives the figures after every step
+     */
+    Figures run(Selection selection, String command, Consumer<Figures> save) throws IOException, InterruptedException {
+        String server = meter.server() + (own == null ? ", external" : " on localhost");
         figures.facts().putAll(Machine.facts(server, usual.toString(), command));
+        List<Step> steps = steps(selection);
+        Duration left = steps.stream().map(Step::estimate).reduce(Duration.ZERO, Duration::plus);
+        out.printf("%d steps, about %d min at most on an idle machine%n", steps.size(), left.toMinutes() + 1);
         int done = 0;
-        for (Work work : works) {
-            out.printf("[%d/%d] %s: %s%n", ++done, works.size(), work.id(), work.title());
-            measure(work).ifPresent(measured -> {
-                figures.works().add(measured);
-                measured.ratios().forEach(this::print);
-            });
+        for (Step step : steps) {
+            out.printf(
+                    "[%d/%d, %d min elapsed, %d left] %s: %s%n",
+                    ++done, steps.size(), elapsed().toMinutes(), left.toMinutes() + 1, step.id(), step.title());
+            out.flush();
+            attempt(step);
+            left = left.minus(step.estimate());
+            figures.facts().put("duration", elapsed().plusSeconds(30).toMinutes() + " minutes");
+            save.accept(figures);
         }
-        for (Growth curve : curves) run(curve);
-        figures.note("duration", Math.round((System.nanoTime() - begin) / 6e10) + " minutes");
         summary();
         return figures;
+    }
+
+    private Duration elapsed() {
+        return Duration.ofNanos(System.nanoTime() - begin);
+    }
+
+    private List<Step> steps(Selection selection) {
+        List<Step> steps = new ArrayList<>();
+        for (Work work : selection.works()) {
+            Work warm = steps.isEmpty() ? work.warmingLonger() : work;
+            steps.add(new Step(work.id(), work.title(), warm.estimate(usual), () -> {
+                WorkFigures measured = measure(warm);
+                figures.works().add(measured);
+                measured.ratios().forEach(this::print);
+            }));
+        }
+        for (Fleet fleet : selection.fleets()) {
+            steps.add(new Step(
+                    String.join(", ", fleet.ids()),
+                    fleet.title(),
+                    fleet.estimate(usual.time()),
+                    () -> fleet.measure(selection.fleetSizes(), usual.time(), this::addFleet)));
+        }
+        for (Growth curve : selection.curves()) {
+            CurveFigures measured = new CurveFigures(curve.id(), curve.title(), curve.axis(), new TreeMap<>());
+            for (int point : curve.points()) {
+                Work work = steps.isEmpty()
+                        ? curve.at().apply(point).warmingLonger()
+                        : curve.at().apply(point);
+                // What the tables have is not measured again.
+                boolean known = steps.stream().anyMatch(step -> step.id().equals(work.id()));
+                Duration estimate = known ? Duration.ZERO : work.estimate(usual);
+                steps.add(new Step(curve.id() + "-" + point, work.title(), estimate, () -> {
+                    WorkFigures result = figures.work(work.id()).orElse(null);
+                    measured.points().put(point, work.only((result == null ? measure(work) : result).contenders()));
+                    add(measured);
+                }));
+            }
+        }
+        return steps;
+    }
+
+    private void add(CurveFigures curve) {
+        if (figures.curve(curve.id()).isEmpty()) figures.curves().add(curve);
+    }
+
+    private void addFleet(CurveFigures curve) {
+        add(curve);
+        curve.points()
+                .forEach((size, libraries) -> libraries.forEach((library, cost) -> {
+                    String values = cost.values().keySet().stream()
+                            .map(metric -> metric.label() + ": " + cost.text(metric))
+                            .collect(Collectors.joining("; "));
+                    print(curve.id() + ", " + library + ", " + size + " clients: " + values);
+                }));
     }
 
     /** Opens a proxy that adds this latency, and returns its address. */
@@ -116,38 +189,29 @@ final class Session implements AutoCloseable {
         return route;
     }
 
-    /** What the works have already is not measured again. */
-    private void run(Growth curve) {
-        out.printf("%s: %s%n", curve.id(), curve.title());
-        CurveFigures measured = new CurveFigures(curve.id(), curve.title(), curve.axis(), new TreeMap<>());
-        for (int point : curve.points()) {
-            print(point + " " + curve.axis());
-            Work work = curve.at().apply(point);
-            figures.work(work.id())
-                    .or(() -> measure(work))
-                    .ifPresent(known -> measured.points().put(point, work.only(known.contenders())));
-        }
-        if (!measured.points().isEmpty()) figures.curves().add(measured);
-    }
-
-    /** Empty if the work failed or the time is over, which is noted. */
-    private Optional<WorkFigures> measure(Work work) {
-        out.flush();
+    /** A step that fails, or for which no time is left, is noted, and the run goes on. */
+    private void attempt(Step step) {
         String failure;
-        if (System.nanoTime() - begin > limit.toNanos()) {
+        if (elapsed().compareTo(limit) > 0) {
             failure = "skipped after " + limit.toMinutes() + " minutes";
         } else {
-            try (TrialContext context = new TrialContext(routes.computeIfAbsent(work.delay(), this::delayed), meter)) {
-                return Optional.of(measure(work, context));
+            try {
+                step.task().run();
+                return;
             } catch (ExecutionException inThread) {
                 failure = String.valueOf(inThread.getCause());
-            } catch (Exception other) {
+            } catch (Exception | AssertionError other) {
                 failure = other.toString();
             }
         }
         print("not measured: " + failure);
-        figures.failures().add(work.id() + ": " + failure);
-        return Optional.empty();
+        figures.failures().add(step.id() + ": " + failure);
+    }
+
+    private WorkFigures measure(Work work) throws Exception {
+        try (TrialContext context = new TrialContext(routes.computeIfAbsent(work.delay(), this::delayed), meter)) {
+            return measure(work, context);
+        }
     }
 
     private WorkFigures measure(Work work, TrialContext context) throws Exception {

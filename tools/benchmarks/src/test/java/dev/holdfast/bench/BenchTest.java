@@ -2,11 +2,21 @@ package dev.holdfast.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.holdfast.bench.report.Figures;
+import dev.holdfast.bench.report.Sample;
+import dev.holdfast.bench.subject.Subject;
+import dev.holdfast.bench.trial.RoundPlan;
+import dev.holdfast.bench.trial.Work;
+import dev.holdfast.bench.trial.Work.Contender;
 import dev.holdfast.rig.LocalRedis;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,8 +53,7 @@ final class BenchTest {
         assertThat(code).as(out.toString() + err).isZero();
         assertThat(out.toString()).contains("Holdfast / Redisson, ops/s");
         assertThat(Files.readString(report))
-                .contains("| [Semaphore with 4 permits, 16 threads](performance-details.md#semaphore) | ")
-                .contains("## The same with 1 ms added to each round trip")
+                .contains("| Semaphore with 4 permits, 16 threads | ")
                 .contains("Redis 7", "Redisson 4.", "Spring Integration 7.")
                 .contains("`./demo bench --quick --rounds=1")
                 .doesNotContain("secret");
@@ -56,6 +65,27 @@ final class BenchTest {
         assertThat(Files.readString(directory.resolve("performance/semaphore.svg")))
                 .startsWith("<svg")
                 .contains("Holdfast");
+    }
+
+    @Test
+    void aFailingBenchmarkLosesNoOtherResults() throws Exception {
+        Contender broken = new Contender("broken", Subject.JAVA, (subject, context) -> {
+            throw new IllegalStateException("out of order");
+        });
+        Contender working = new Contender("working", Subject.JAVA, (subject, context) -> time -> new Sample());
+        List<Work> works = Stream.of(working, broken, working)
+                .map(each -> new Work(each.name(), "", 0, List.of(each), List.of(), usual -> usual))
+                .toList();
+        List<Integer> saved = new ArrayList<>();
+        RoundPlan plan = new RoundPlan(0, 1, Duration.ZERO);
+        try (Session session = new Session(null, plan, Duration.ofHours(1), null, new PrintWriter(out))) {
+            Figures figures = session.run(
+                    new Session.Selection(works, List.of(), List.of(), List.of()),
+                    "./demo bench",
+                    each -> saved.add(each.works().size()));
+            assertThat(figures.failures()).containsExactly("broken: java.lang.IllegalStateException: out of order");
+        }
+        assertThat(saved).containsExactly(1, 1, 2);
     }
 
     @ParameterizedTest
@@ -82,7 +112,9 @@ final class BenchTest {
     @Test
     void badOptionsAreRefused() {
         assertThat(run("--only=nothing-like-it")).isEqualTo(2);
-        assertThat(err.toString()).contains("no work is named nothing-like-it").contains("uncontended-16");
+        assertThat(err.toString())
+                .contains("no benchmark is named nothing-like-it")
+                .contains("uncontended-16");
         assertThat(run("--quick", "--delay=-1")).isEqualTo(2);
         assertThat(run("--quick", "--rounds=0")).isEqualTo(2);
         assertThat(run("--quick", "--millis=1")).isEqualTo(2);

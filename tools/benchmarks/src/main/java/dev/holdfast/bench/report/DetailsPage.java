@@ -39,7 +39,7 @@ record DetailsPage(Figures figures, Pages pages) {
     }
 
     private Table ratios() {
-        Table table = new Table("work", Stream.of("compared", "value", "target", ""));
+        Table table = new Table("benchmark", Stream.of("compared", "value", "target", ""));
         for (WorkFigures work : figures.works()) {
             for (Ratio ratio : work.ratios()) {
                 String verdict = ratio.passed() ? ratio.verdict() : "**" + ratio.verdict() + "**";
@@ -64,7 +64,7 @@ record DetailsPage(Figures figures, Pages pages) {
                 .map(contender -> "- " + contender.getKey() + ": " + calls(contender.getValue()) + "\n")
                 .collect(Collectors.joining());
         if (!calls.isEmpty()) {
-            calls = "\nCommands that the server executed for each operation, including those inside scripts:\n" + calls;
+            calls = "\nCommands that the server executed per operation, including those inside scripts:\n" + calls;
         }
         // read+0.5 ms is the work read with another option.
         String command = work.id().replace("+", " --delay ").replace(" ms", "");
@@ -87,7 +87,8 @@ record DetailsPage(Figures figures, Pages pages) {
     private String section(CurveFigures curve) {
         StringBuilder text =
                 new StringBuilder("\n## " + curve.title() + "\n\n`./demo bench --only " + curve.id() + "`\n");
-        for (Metric metric : List.of(Metric.THROUGHPUT, Metric.CLIENT_CPU, Metric.SERVER_CPU)) {
+        for (Metric metric : List.of(
+                Metric.THROUGHPUT, Metric.CLIENT_CPU, Metric.SERVER_CPU, Metric.COMMAND_RATE, Metric.PER_HOLD)) {
             text.append(paragraph(pages.show(curve, metric)));
         }
         Map<String, Sample> rows = new LinkedHashMap<>();

@@ -92,6 +92,10 @@ public record Figures(
         facts.merge(fact, value, (before, another) -> before + "; " + another);
     }
 
+    public Optional<CurveFigures> curve(String id) {
+        return curves.stream().filter(curve -> curve.id().equals(id)).findFirst();
+    }
+
     public Optional<WorkFigures> work(String id) {
         return works.stream().filter(work -> work.id().equals(id)).findFirst();
     }

@@ -38,7 +38,7 @@ public final class Machine {
         facts.put("rounds", rounds);
         double busy = busy(system);
         facts.put("processors busy before the run", String.format(Locale.ROOT, "%.2f", busy));
-        if (busy > CALM) facts.put("note", "something else was running before the run: do not trust these figures");
+        if (busy > CALM) facts.put("note", "the machine was busy before the run, so these figures are unreliable");
         return facts;
     }
 

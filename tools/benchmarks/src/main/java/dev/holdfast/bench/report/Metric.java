@@ -25,9 +25,19 @@ public enum Metric {
     /** Percentage of one core. */
     CLIENT_LOAD("client CPU", "%"),
     SERVER_LOAD("server CPU", "%"),
-    HEAP("heap each", "bytes"),
+    HEAP("heap per item", "bytes"),
     READY("ready after", "ms"),
-    LONGEST_WAIT("longest wait", "ms");
+    LONGEST_WAIT("longest wait", "ms"),
+    /** Commands that a fleet sends to all servers and Sentinels, without those inside scripts. */
+    COMMAND_RATE("commands/s", ""),
+    SENTINEL_COMMAND_RATE("commands/s to Sentinels", ""),
+    PER_HOLD("commands/hold", ""),
+    /** Network traffic of all servers and Sentinels, in and out, including replication and the cluster bus. */
+    TRAFFIC("traffic", "kB/s"),
+    BUS_TRAFFIC("cluster bus", "kB/s"),
+    CONNECTIONS("connections/client", ""),
+    /** Calls that failed and were retried. */
+    ERRORS("failed calls", "");
 
     private final String title;
     private final String unit;

@@ -1,13 +1,13 @@
 package dev.holdfast.bench.report;
 
 import static dev.holdfast.bench.subject.Subject.HOLDFAST;
-import static dev.holdfast.bench.subject.Subject.HOLDFAST_JEDIS;
+import static dev.holdfast.bench.subject.Subject.HOLDFAST_PLAIN;
 import static dev.holdfast.bench.subject.Subject.LETTUCE;
 import static dev.holdfast.bench.subject.Subject.REDISSON;
 import static dev.holdfast.bench.subject.Subject.SHEDLOCK;
 import static dev.holdfast.bench.subject.Subject.SPRING;
+import static dev.holdfast.bench.subject.Subject.SPRING_SPIN;
 
-import dev.holdfast.bench.report.Figures.CurveFigures;
 import dev.holdfast.bench.report.Figures.WorkFigures;
 import dev.holdfast.bench.subject.Subject;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The first page: the main results of all libraries on one screen. {@code --quick} measures only what it shows. */
+/** The manual's page: the results by which one chooses a library. A run without options measures only these. */
 public final class Overview {
 
     /**
@@ -35,124 +35,139 @@ public final class Overview {
 
     /** In the order of their columns. */
     private static final List<Subject> LIBRARIES =
-            List.of(HOLDFAST, HOLDFAST_JEDIS, REDISSON, SPRING, SHEDLOCK, LETTUCE);
+            List.of(HOLDFAST, HOLDFAST_PLAIN, REDISSON, SPRING, SPRING_SPIN, SHEDLOCK, LETTUCE);
 
     /** Those that Holdfast should not be behind. */
-    private static final List<Subject> PEERS = List.of(REDISSON, SPRING, SHEDLOCK);
-
-    /** The only work of the page without a time for each operation, because it starts many at once. */
-    private static final String UNTIMED = "increment-async";
+    private static final List<Subject> PEERS = List.of(REDISSON, SPRING, SPRING_SPIN, SHEDLOCK);
 
     private static final List<Row> RATES = List.of(
             new Row("uncontended-1", "Lock and unlock, 1 thread"),
-            new Row("uncontended-16", "Lock and unlock, 16 threads with separate locks"),
-            new Row("first-seconds", "Lock and unlock, 16 threads, in the first 5 s of a JVM"),
-            new Row("retained-1", "Lock and unlock, 1 thread, locks that the process retains"),
+            new Row("uncontended-16", "Lock and unlock, 16 threads, separate locks"),
             new Row("one-lock-16", "One lock, 16 threads of one JVM"),
             new Row("jvms-1-0ms", "One lock, 3 JVMs with 1 thread each"),
             new Row("jvms-4-1ms", "One lock, 3 JVMs with 4 threads each, held for 1 ms"),
             new Row("try-other", "Try a lock that another client holds"),
+            new Row("try-same", "Try a lock that the same client holds"),
             new Row("semaphore", "Semaphore with 4 permits, 16 threads"),
-            new Row("read", "Read lock, 16 threads"),
-            new Row("read-write", "Read/write lock, one write in ten, 16 threads"),
+            new Row("read-write", "Read/write lock, 10 % writes, 16 threads"),
             new Row("increment-1", "Increment one counter, 1 thread"),
-            new Row("increment-64", "Increment one counter, 64 threads"),
-            new Row(UNTIMED, "Increment one counter without waiting for answers"));
+            new Row("increment-64", "Increment one counter, 64 threads"));
+
+    /** The rows that are repeated with added latency. */
+    private static final List<String> DELAYED = List.of("uncontended-1", "uncontended-16", "one-lock-16", "try-other");
 
     private static final List<Row> COSTS = List.of(
-            new Row("paced-500", "Client CPU for lock and unlock, 500 times a second", Metric.CLIENT_CPU),
-            new Row("uncontended-16", "Client CPU for lock and unlock, 16 threads", Metric.CLIENT_CPU),
-            new Row("uncontended-16", "Server CPU for lock and unlock, 16 threads", Metric.SERVER_CPU),
-            new Row("renewals", "Client CPU while 50 000 locks are held", Metric.CLIENT_LOAD),
-            new Row("renewals", "Server CPU while 50 000 locks are held", Metric.SERVER_LOAD),
-            new Row("heap-held", "Heap for each held lock", Metric.HEAP),
-            new Row("heap-waiting", "Heap for each waiter without a thread", Metric.HEAP),
-            new Row("start-cold", "Start of a new JVM until it holds its first lock", Metric.READY),
-            new Row(
-                    "paused-waiter",
-                    "Longest wait for a lock while the next process in the queue is stopped for 4 s",
-                    Metric.LONGEST_WAIT));
+            new Row("uncontended-16", "Client CPU per lock and unlock, 16 threads", Metric.CLIENT_CPU),
+            new Row("uncontended-16", "Server CPU per lock and unlock, 16 threads", Metric.SERVER_CPU),
+            new Row("heap-held", "Heap per held lock", Metric.HEAP),
+            new Row("start-cold", "Cold start, from a new JVM to its first lock", Metric.READY),
+            new Row("start-warm", "Warm start, from connecting to the first lock", Metric.READY));
 
-    private static final List<String> CURVES = List.of("growth-own", "growth-shared", "growth-jvms");
+    private static final List<Map.Entry<String, Metric>> PLOTS = List.of(
+            Map.entry("growth-own", Metric.THROUGHPUT),
+            Map.entry("growth-shared", Metric.THROUGHPUT),
+            Map.entry("fleet-single-waiting", Metric.COMMAND_RATE),
+            Map.entry("fleet-single-lock", Metric.PER_HOLD));
 
     /** Smaller differences are within the range of the rounds. */
-    private static final double NOTICEABLE = 1.05;
+    static final double NOTICEABLE = 1.05;
+
+    /** The same for the 99th percentile, which varies more. */
+    private static final double NOTICEABLE_P99 = 1.25;
+
+    private static final int COLUMNS = 140;
 
     private final Figures figures;
     private final Pages pages;
-    private final String details;
     /** Every row in which a peer does better, so that nobody has to search for it. */
-    private final StringBuilder behind = new StringBuilder();
+    private final List<String> behind = new ArrayList<>();
 
-    /** @param details the file name of the page with all results */
-    Overview(Figures figures, Pages pages, String details) {
+    Overview(Figures figures, Pages pages) {
         this.figures = figures;
         this.pages = pages;
-        this.details = details;
     }
 
-    /** Whether the page shows results of this work, perhaps with added latency, or this curve. */
+    /** Whether the page shows results of this work, curve or fleet. */
     public static boolean includes(String id) {
-        String work = id.replaceFirst("[+].*", "");
-        return CURVES.contains(id)
+        if (id.contains("+")) return DELAYED.contains(id.replaceFirst("[+].*", ""));
+        return id.startsWith("fleet-")
+                || PLOTS.stream().anyMatch(plot -> plot.getKey().equals(id))
                 || Stream.of(RATES, COSTS)
                         .flatMap(List::stream)
-                        .anyMatch(row -> row.work().equals(work));
+                        .anyMatch(row -> row.work().equals(id));
     }
 
     /** Whether the page shows the results of this contender. */
     public static boolean includes(String work, String contender) {
-        // Renewals take a minute for each library, so a quick run measures those of Holdfast only.
-        return includes(work) && LIBRARIES.stream().anyMatch(each -> isOf(each, contender)) && !work.equals("renewals");
-    }
-
-    /** Whether a contender is this library, perhaps with options that its name tells behind a comma. */
-    private static boolean isOf(Subject library, String contender) {
-        return contender.equals(library.title()) || contender.startsWith(library.title() + ", ");
+        // Several JVMs need a long warm-up per library; Spring's spin lock stands for all clients that only retry.
+        if (work.startsWith("jvms-") && contender.equals(LETTUCE.title())) return false;
+        return includes(work)
+                && LIBRARIES.stream().anyMatch(library -> library.title().equals(contender));
     }
 
     String text() {
-        StringBuilder text = new StringBuilder("""
-                # Performance
-
-                Every number on this page was measured by `%s`, which also writes the page.
-                The libraries take turns on one server; each number is the median of several rounds.
-                The [details](%s) have all results, and the command that repeats a single row.
-
-                - Hardware: %s
-                - Versions: %s
-                - Run: %s
-                """.formatted(
-                        figures.facts().getOrDefault("command", "./demo bench"),
-                        details,
-                        facts("processors", "memory", "system"),
-                        facts("versions", "server", "Java"),
-                        facts("date", "duration", "rounds")));
-        String note = facts("note");
-        if (!note.isEmpty()) text.append("- Note: " + note + "\n");
+        StringBuilder text = new StringBuilder("# Performance\n\n");
+        text.append(
+                wrap(
+                        "One run of `" + figures.facts().getOrDefault("command", "./demo bench")
+                                + "` generates this page, and a detailed report under `target/bench`. The libraries take turns on one server,"
+                                + " and each figure is the median of the rounds. Compare ratios: absolute figures depend on the machine."));
+        text.append('\n')
+                .append(item("Setup: " + facts("processors", "memory", "server", "Java", "rounds")))
+                .append(item("Versions: " + facts("versions")));
+        if (!facts("note").isEmpty()) text.append(item("Note: " + facts("note")));
+        if (!figures.failures().isEmpty()) {
+            text.append(item(figures.failures().stream()
+                    .map(failure -> failure.replaceFirst("(?s):.*", ""))
+                    .collect(Collectors.joining(", ", "Not measured: ", ""))));
+        }
         text.append("""
 
                 ## Throughput and latency
 
-                Operations per second, and in brackets the 99th percentile of the time that one takes, in ms.
-                Bare Lettuce is the baseline: plain commands without a queue, fencing or renewal. \
-                Empty cells: the library has no such operation, or was not measured.
+                Operations per second, with the p99 latency in ms in brackets. Spring is Spring Integration's \
+                `RedisLockRegistry` in its two modes.
+                Bare Lettuce is a baseline, not a peer: `SET NX PX`, compare-and-delete and `INCRBY`, with busy retries \
+                and no queue, fencing or renewal.
 
-                """);
-        text.append(table(RATES, ""));
-        String delay = delay();
-        if (!delay.isEmpty()) {
-            text.append("\n## The same with " + delay + " added to each round trip\n\n");
-            text.append(table(RATES, "+" + delay));
+                """).append(table(rates()));
+        text.append("\n## CPU, memory and startup\n\n").append(table(COSTS));
+        FleetTable fleets = new FleetTable(figures);
+        text.append(fleets.text()).append(plots());
+        if (!fleets.behind().isEmpty())
+            behind.add("Fleets, where Redisson costs less: " + String.join("; ", fleets.behind()));
+        if (!behind.isEmpty()) {
+            text.append("\n## Where Holdfast is behind\n\n");
+            behind.forEach(row -> text.append(item(row)));
+            text.append("\nDifferences below 5 % (p99: 25 %) are not listed."
+                    + " [What the guarantees cost](internals.md#what-the-guarantees-cost) explains the main ones.\n");
         }
-        text.append(growth());
-        text.append("\n## CPU, memory, start-up and a stopped process\n\n").append(table(COSTS, ""));
-        if (!behind.isEmpty())
-            text.append("\n## Where Holdfast is behind\n\n")
-                    .append(behind)
-                    .append(
-                            "\nDifferences below 5 % are not listed. [What the guarantees cost](internals.md#what-the-guarantees-cost) explains some rows.\n");
         return text.toString();
+    }
+
+    private static String wrap(String text) {
+        return wrap(text, "");
+    }
+
+    private static String wrap(String text, String indent) {
+        StringBuilder lines = new StringBuilder();
+        String rest = text;
+        // Not inside a number, nor before its unit.
+        for (int end; rest.length() > COLUMNS && (end = lastBreak(rest)) > indent.length(); ) {
+            lines.append(rest, 0, end).append('\n');
+            rest = indent + rest.substring(end + 1);
+        }
+        return lines + rest + "\n";
+    }
+
+    private static int lastBreak(String line) {
+        int end = line.lastIndexOf(' ', COLUMNS);
+        while (end > 0 && Character.isDigit(line.charAt(end - 1))) end = line.lastIndexOf(' ', end - 1);
+        return end;
+    }
+
+    private static String item(String text) {
+        return wrap("- " + text, "  ");
     }
 
     private String facts(String... names) {
@@ -162,42 +177,33 @@ public final class Overview {
                 .collect(Collectors.joining("; "));
     }
 
-    /** The smallest added latency of the run, or nothing; larger ones are among the details. */
-    private String delay() {
-        return figures.works().stream()
+    /** All rows on localhost, then some with the first added latency of the run; the details have the others. */
+    private List<Row> rates() {
+        List<Row> rows = new ArrayList<>(RATES);
+        figures.works().stream()
                 .filter(work -> work.id().contains("+"))
                 .findFirst()
-                .map(work -> work.id().replaceFirst(".*[+]", ""))
-                .orElse("");
+                .map(work -> work.id().replaceFirst(".*[+]", "+"))
+                .ifPresent(added -> RATES.stream()
+                        .filter(row -> DELAYED.contains(row.work()))
+                        .forEach(row -> rows.add(new Row(row.work() + added, row.words() + ", " + added + " RTT"))));
+        return rows;
     }
 
-    /** @param added the end of the ids of works with added latency: {@code +0.5 ms} */
-    private Table table(List<Row> rows, String added) {
-        Table table = new Table("", LIBRARIES.stream().map(Overview::title));
+    private Table table(List<Row> rows) {
+        Table table = new Table("", LIBRARIES.stream().map(Subject::title));
         for (Row row : rows) {
-            figures.work(row.work() + added).ifPresent(work -> {
-                String link = "[" + row.words() + "](" + details + "#" + anchor(work.id()) + ")";
-                table.row(link, LIBRARIES.stream().map(library -> cell(row, result(work, library))));
-                String ahead = PEERS.stream()
-                        .map(peer -> distance(work, peer, row.metric()))
-                        .filter(distance -> !distance.isEmpty())
-                        .collect(Collectors.joining(", "));
-                String condition = added.replaceFirst("[+](.*)", ", with $1 added");
-                if (!ahead.isEmpty()) behind.append("- " + row.words() + condition + ": " + ahead + "\n");
+            figures.work(row.work()).ifPresent(work -> {
+                table.row(row.words(), LIBRARIES.stream().map(library -> cell(row, result(work, library))));
+                List<String> losses = new ArrayList<>();
+                for (Subject ours : List.of(HOLDFAST, HOLDFAST_PLAIN)) {
+                    String loss = losses(work, ours, row.metric());
+                    if (!loss.isEmpty()) losses.add(ours == HOLDFAST ? loss : "plain lock " + loss);
+                }
+                if (!losses.isEmpty()) behind.add(row.words() + ": " + String.join("; ", losses));
             });
         }
         return table;
-    }
-
-    private static String title(Subject library) {
-        return library == SPRING ? "Spring Integration" : library.title();
-    }
-
-    /** The anchor of a heading, as GitHub and other viewers form it. */
-    private static String anchor(String heading) {
-        return heading.toLowerCase(Locale.ROOT)
-                .replaceAll("[^\\p{L}\\d_ -]", "")
-                .replace(' ', '-');
     }
 
     private static String cell(Row row, Sample result) {
@@ -205,44 +211,45 @@ public final class Overview {
         if (text.isEmpty()) return "";
         if (row.metric() != Metric.THROUGHPUT) return text + " " + row.metric().unit();
         double p99 = result.get(Metric.P99);
-        return Double.isNaN(p99) || row.work().equals(UNTIMED) ? text : text + " (" + Numbers.brief(p99 / 1e3) + ")";
+        return Double.isNaN(p99) ? text : text + " (" + Numbers.brief(p99 / 1e3) + ")";
     }
 
     private static Sample result(WorkFigures work, Subject library) {
-        return work.contenders().entrySet().stream()
-                .filter(contender -> isOf(library, contender.getKey()))
-                .findFirst()
-                .map(Map.Entry::getValue)
-                .orElseGet(Sample::new);
+        return work.contenders().getOrDefault(library.title(), new Sample());
     }
 
-    /** How far Holdfast is behind this library, in words; nothing if it is not. */
-    private static String distance(WorkFigures work, Subject peer, Metric metric) {
-        double ours = result(work, HOLDFAST).get(metric);
-        double theirs = result(work, peer).get(metric);
-        boolean isRate = metric == Metric.THROUGHPUT;
-        double times = isRate ? theirs / ours : ours / theirs;
-        // Not a number if one of them was not measured.
-        if (Double.isNaN(times) || times < NOTICEABLE) return "";
-        String words;
-        if (isRate) words = String.format(Locale.ROOT, "%.0f %% slower than ", 100 - 100 / times);
-        else if (times < 2) words = String.format(Locale.ROOT, "%.0f %% more than ", 100 * (times - 1));
-        else words = Numbers.brief(times) + " times as much as ";
-        return words + title(peer);
-    }
-
-    /** Four plots, two in a row. */
-    private String growth() {
-        List<String> images = new ArrayList<>();
-        for (CurveFigures curve : figures.curves()) {
-            if (!CURVES.contains(curve.id())) continue;
-            images.add(pages.show(curve, Metric.THROUGHPUT));
-            if (curve.id().equals("growth-jvms")) images.add(pages.show(curve, Metric.P99));
+    /** The peers that are ahead, and by how much; empty if there is none. What was not measured is NaN, and never ahead. */
+    private static String losses(WorkFigures work, Subject library, Metric metric) {
+        Sample ours = result(work, library);
+        List<String> losses = new ArrayList<>();
+        for (Subject peer : PEERS) {
+            Sample theirs = result(work, peer);
+            double times = ours.get(metric) / theirs.get(metric);
+            double p99 = ours.get(Metric.P99) / theirs.get(Metric.P99);
+            if (metric != Metric.THROUGHPUT) {
+                if (times >= NOTICEABLE) losses.add(percent(times - 1) + " more than " + peer.title());
+            } else if (1 / times >= NOTICEABLE) {
+                losses.add(percent(1 - times) + " slower than " + peer.title());
+            } else if (p99 >= NOTICEABLE_P99) {
+                losses.add("p99 " + percent(p99 - 1) + " above " + peer.title());
+            }
         }
+        return String.join(", ", losses);
+    }
+
+    private static String percent(double fraction) {
+        return String.format(Locale.ROOT, "%.0f %%", 100 * fraction);
+    }
+
+    /** Up to four plots, two in a row. */
+    private String plots() {
+        List<String> images = new ArrayList<>();
+        for (Map.Entry<String, Metric> plot : PLOTS)
+            figures.curve(plot.getKey()).ifPresent(curve -> images.add(pages.show(curve, plot.getValue())));
         images.removeIf(String::isEmpty);
         if (images.isEmpty()) return "";
         if (images.size() % 2 == 1) images.add("");
-        StringBuilder text = new StringBuilder("\n## More threads, more JVMs\n\n| | |\n| --- | --- |\n");
+        StringBuilder text = new StringBuilder("\n| | |\n| --- | --- |\n");
         for (int image = 0; image < images.size(); image += 2) {
             text.append("| " + images.get(image) + " | " + images.get(image + 1) + " |\n");
         }

@@ -9,34 +9,43 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The pages about a run: {@code performance.md} with an overview, {@code performance-details.md} with everything, and a
+ * The report of a run: {@code performance.md} with the overview, {@code performance-details.md} with everything, and a
  * directory {@code performance} with the plots and the figures.
  */
 public final class Pages {
 
+    private final Path page;
     private final String directory;
     private final Map<String, String> files = new HashMap<>();
 
-    private Pages(String directory) {
-        this.directory = directory;
+    private Pages(Path page) {
+        this.page = page.toAbsolutePath();
+        directory = page.getFileName().toString().replaceFirst("\\.[^.]*$", "");
     }
 
     /**
      * Writes all files.
      *
-     * @param page the first page; the names of the other files follow from it
+     * @param page the overview; the names of the other files follow from it
      */
     public static void write(Figures figures, Path page) throws IOException {
-        Path file = page.toAbsolutePath();
-        String overview = file.getFileName().toString();
-        Pages pages = new Pages(overview.replaceFirst("\\.[^.]*$", ""));
-        String details = pages.directory + "-details.md";
-        pages.files.put(details, new DetailsPage(figures, pages).text(overview));
-        pages.files.put(overview, new Overview(figures, pages, details).text());
-        Files.createDirectories(file.resolveSibling(pages.directory));
-        figures.write(file.resolveSibling(pages.directory).resolve("figures.json"));
-        for (Map.Entry<String, String> each : pages.files.entrySet()) {
-            Files.writeString(file.resolveSibling(each.getKey()), each.getValue());
+        Pages pages = new Pages(page);
+        String details = new DetailsPage(figures, pages).text(page.getFileName().toString());
+        pages.files.put(pages.directory + "-details.md", details);
+        pages.writeWithOverview(figures);
+    }
+
+    /** Writes only what belongs in the manual: the overview, its plots and the figures. */
+    public static void writeOverview(Figures figures, Path page) throws IOException {
+        new Pages(page).writeWithOverview(figures);
+    }
+
+    private void writeWithOverview(Figures figures) throws IOException {
+        Files.createDirectories(page.resolveSibling(directory));
+        figures.write(page.resolveSibling(directory).resolve("figures.json"));
+        files.put(page.getFileName().toString(), new Overview(figures, this).text());
+        for (Map.Entry<String, String> each : files.entrySet()) {
+            Files.writeString(page.resolveSibling(each.getKey()), each.getValue());
         }
     }
 

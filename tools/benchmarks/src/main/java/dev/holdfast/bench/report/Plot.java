@@ -89,7 +89,7 @@ final class Plot {
         int bars = works.values().stream().mapToInt(Map::size).sum();
         Scale scale = scale(works, left, 640);
         Plot plot = new Plot(head + works.size() * head + bars * row + 10)
-                .text(10, 16, "start", metric.label() + ", powers of ten");
+                .text(10, 16, "start", metric.label() + ", logarithmic scale");
         double y = head;
         for (Map.Entry<String, Map<String, Double>> work : works.entrySet()) {
             plot.text(10, y + 18, "start", work.getKey());

@@ -19,14 +19,14 @@ public enum Subject {
     HOLDFAST("Holdfast", uri -> HoldfastLibrary.overLettuce(uri)),
     HOLDFAST_REDISSON("Holdfast/Redisson", uri -> HoldfastLibrary.overRedisson(uri)),
     HOLDFAST_JEDIS("Holdfast/Jedis", uri -> HoldfastLibrary.overJedis(uri)),
-    HOLDFAST_METERS("Holdfast, metrics of locks", uri -> HoldfastLibrary.metered(uri, false)),
+    HOLDFAST_METERS("Holdfast, lock metrics", uri -> HoldfastLibrary.metered(uri, false)),
     HOLDFAST_METERED("Holdfast, all metrics", uri -> HoldfastLibrary.metered(uri, true)),
     /** As many clients as waiters, over one connection, so that the queue is in the server. */
-    HOLDFAST_CLIENTS("Holdfast, a client each", uri -> HoldfastLibrary.clientEach(uri)),
+    HOLDFAST_CLIENTS("Holdfast, client per waiter", uri -> HoldfastLibrary.clientEach(uri)),
     /** Behind the interfaces of two of the peers. */
     HOLDFAST_REGISTRY("Holdfast as Spring's registry", uri -> SpringLocks.holdfastRegistry(uri)),
     HOLDFAST_PROVIDER("Holdfast as ShedLock's provider", uri -> SpringLocks.holdfastProvider(uri)),
-    HOLDFAST_QUORUM("Holdfast, a quorum", uri -> HoldfastLibrary.quorum()),
+    HOLDFAST_QUORUM("Holdfast, quorum", uri -> HoldfastLibrary.quorum()),
     HOLDFAST_RETAINING("Holdfast, locks retained", uri -> HoldfastLibrary.retaining(uri)),
     HOLDFAST_PLAIN("Holdfast, plain lock", uri -> HoldfastLibrary.plain(uri)),
     /** Rate limiters only. */

@@ -8,6 +8,7 @@ import static dev.holdfast.bench.subject.Subject.SPRING;
 
 import dev.holdfast.bench.subject.Subject;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 
@@ -23,13 +24,18 @@ public record Growth(String id, String title, String axis, List<Integer> points,
     private static final List<Integer> THREADS = List.of(1, 4, 16, 64, 250, 1_000);
     private static final List<Integer> NAMES = List.of(100, 1_000, 10_000, 100_000, 1_000_000);
 
+    /** The points that the tables have as well. They are measured once, so that plot and table agree. */
+    private static final Map<String, String> IN_TABLES = Map.of(
+            "growth-own-1", "uncontended-1",
+            "growth-own-16", "uncontended-16",
+            "growth-shared-16", "one-lock-16",
+            "growth-jvms-3", "jvms-1-0ms");
+
     private static Growth of(String id, String title, String axis, List<Integer> points) {
-        // The tables have this one as well. It is measured once, and both show the same.
-        String shared = "growth-jvms-" + Works.JVMS;
         UnaryOperator<RoundPlan> plan = axis.equals("JVMs") ? RoundPlan::forSeveralJvms : RoundPlan::shorter;
         return new Growth(id, title, axis, points, point -> {
             String name = id + "-" + point;
-            return Work.of(name.equals(shared) ? "jvms-1-0ms" : name, title + ", " + point)
+            return Work.of(IN_TABLES.getOrDefault(name, name), title + ", " + point)
                     .plan(plan);
         });
     }
@@ -42,20 +48,20 @@ public record Growth(String id, String title, String axis, List<Integer> points,
         return List.of(
                 of("growth-own", "Threads with separate locks", "threads", THREADS)
                         .by(Works::ownLocks, LETTUCE, REDISSON, SPRING, HOLDFAST),
-                of("growth-shared", "Threads of one JVM, one lock", "threads", THREADS)
+                of("growth-shared", "Threads of one JVM on one lock", "threads", THREADS)
                         .by(Works::sharedLock, REDISSON, SPRING, HOLDFAST),
                 of("growth-jvms", "JVMs with one thread each, one lock", "JVMs", List.of(1, 2, 3, 4, 6, 8))
                         .by(jvms -> JvmTrials.contention(jvms, 1, 0), REDISSON, SPRING, HOLDFAST),
                 of("growth-names", "16 threads, each operation on a random one of many locks", "names", NAMES)
                         .by(names -> Load.of(16, Operation.anyLock(names)), LETTUCE, REDISSON, HOLDFAST),
-                of("growth-queue", "Waiters without threads, one lock", "waiters", List.of(1, 10, 100, 1_000, 10_000))
+                of("growth-queue", "Asynchronous waiters, one lock", "waiters", List.of(1, 10, 100, 1_000, 10_000))
                         .by(waiters -> Load.of(1, Operation.queue(waiters)), REDISSON, HOLDFAST, HOLDFAST_CLIENTS));
     }
 
-    /** With fewer points, for a quick run. */
+    /** With fewer points, for the overview. */
     public Growth shorter() {
         List<Integer> fewer =
-                axis.equals("JVMs") ? List.of(1, 3, 8) : axis.equals("threads") ? List.of(1, 8, 64, 250) : points;
+                axis.equals("JVMs") ? List.of(1, 3, 8) : axis.equals("threads") ? List.of(1, 4, 16, 64) : points;
         return new Growth(id, title, axis, fewer, at);
     }
 }

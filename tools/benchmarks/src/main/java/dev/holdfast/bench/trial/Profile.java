@@ -33,11 +33,11 @@ public final class Profile {
             recording.dump(file);
         }
         List<RecordedEvent> events = RecordingFile.readAllEvents(file);
-        List<String> lines = new ArrayList<>(List.of("methods on the processor:"));
+        List<String> lines = new ArrayList<>(List.of("hottest methods:"));
         lines.addAll(top(events, "jdk.ExecutionSample", ALL));
-        lines.add("of ours, with all that they call:");
+        lines.add("Holdfast's methods, including their callees:");
         lines.addAll(top(events, "jdk.ExecutionSample", OURS));
-        lines.add("allocations, by our method:");
+        lines.add("allocations, by Holdfast's method:");
         lines.addAll(top(events, "jdk.ObjectAllocationSample", OURS));
         return lines;
     }

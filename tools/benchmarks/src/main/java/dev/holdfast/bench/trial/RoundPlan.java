@@ -13,20 +13,27 @@ import java.time.Duration;
 public record RoundPlan(int warmups, Duration compiling, int rounds, Duration time) {
 
     private static final Duration HALF = Duration.ofMillis(500);
+    private static final Duration LONGEST_WARM_UP = Duration.ofSeconds(45);
 
-    /** With the time of fifteen rounds to compile; with none if no round is for warm-up. */
+    /** With the time of six rounds to compile; with none if no round is for warm-up. */
     public RoundPlan(int warmups, int rounds, Duration time) {
-        this(warmups, warmups == 0 ? Duration.ZERO : time.multipliedBy(15), rounds, time);
+        this(warmups, warmups == 0 ? Duration.ZERO : time.multipliedBy(6), rounds, time);
     }
 
-    /** With so many times as long to compile. */
-    RoundPlan compilingLonger(int times) {
-        return new RoundPlan(warmups, compiling.multipliedBy(times), rounds, time);
+    /** With so many times as long to compile, up to 45 s. */
+    public RoundPlan compilingLonger(int times) {
+        Duration longer = compiling.multipliedBy(times);
+        return new RoundPlan(warmups, longer.compareTo(LONGEST_WARM_UP) < 0 ? longer : LONGEST_WARM_UP, rounds, time);
     }
 
     /** Each JVM holds a shared lock only some hundred times a second, and all compile at once. */
     RoundPlan forSeveralJvms() {
-        return compilingLonger(4);
+        return compilingLonger(8);
+    }
+
+    /** The time for one contender if it needs all of its warm-up. A round without a length counts as 2.5 s. */
+    Duration longest() {
+        return compiling.plus((time.isZero() ? Duration.ofMillis(2_500) : time).multipliedBy(warmups + rounds));
     }
 
     /** Rounds three times as long. For light loads: the operating system counts the CPU time of a process in steps of 10 ms. */
@@ -49,7 +56,6 @@ public record RoundPlan(int warmups, Duration compiling, int rounds, Duration ti
 
     @Override
     public String toString() {
-        return rounds + " rounds of " + time.toMillis()
-                + " ms for each library, after a warm-up in which its code is compiled";
+        return rounds + " rounds of " + time.toMillis() + " ms per library, after a JIT warm-up";
     }
 }

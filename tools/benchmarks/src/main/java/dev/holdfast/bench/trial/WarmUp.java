@@ -20,10 +20,14 @@ final class WarmUp {
 
     private WarmUp() {}
 
-    /** Repeats a step until the compiler was quiet during one. Begins none that would end after the longest time. */
+    /**
+     * Repeats a step until the compiler was quiet during one. Begins none that would end after the longest time,
+     * by plan or by the clock: on a busy machine a step overruns, and the compiler is never quiet.
+     */
     static void untilCompiled(Duration longest, Duration each, Step step) throws Exception {
+        long lastStart = System.nanoTime() + longest.minus(each).toNanos();
         for (long left = longest.dividedBy(each); left > 0; left--) {
-            if (step.run(each) < QUIET * each.toMillis()) return;
+            if (step.run(each) < QUIET * each.toMillis() || System.nanoTime() - lastStart > 0) return;
         }
     }
 }

@@ -5,6 +5,7 @@ import dev.holdfast.bench.report.Numbers;
 import dev.holdfast.bench.report.Overview;
 import dev.holdfast.bench.report.Sample;
 import dev.holdfast.bench.subject.Subject;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,23 @@ public record Work(
         return new Work(id, title, delay, contenders, List.of(expected), plan);
     }
 
+    Work alsoExpect(Expectation... more) {
+        return expect(Stream.concat(expectations.stream(), Stream.of(more)).toArray(Expectation[]::new));
+    }
+
+    /** For the first work of a run, which finds the JVM cold. */
+    public Work warmingLonger() {
+        return plan(usual -> plan.apply(usual).compilingLonger(3));
+    }
+
+    /** The duration if every contender needs all of its warm-up. Starting several JVMs counts as 9 s. */
+    public Duration estimate(RoundPlan usual) {
+        return plan.apply(usual)
+                .longest()
+                .plusSeconds(id.contains("jvms") ? 9 : 0)
+                .multipliedBy(contenders.size());
+    }
+
     Work plan(UnaryOperator<RoundPlan> own) {
         return new Work(id, title, delay, contenders, expectations, own);
     }
@@ -63,6 +81,18 @@ public record Work(
                         || Overview.includes(id, contender.name())
                         || expectations.stream().anyMatch(expectation -> expectation.names(contender.name())))
                 .toList());
+    }
+
+    /** With only the contenders that the overview shows, and the expectations about those. */
+    public Work overviewContenders() {
+        List<Contender> shown = contenders.stream()
+                .filter(contender -> Overview.includes(id, contender.name()))
+                .toList();
+        List<Expectation> checked = expectations.stream()
+                .filter(expectation -> contenders.stream()
+                        .allMatch(contender -> shown.contains(contender) || !expectation.names(contender.name())))
+                .toList();
+        return new Work(id, title, delay, shown, checked, plan);
     }
 
     /** Of these results, those of its contenders. */

@@ -7,6 +7,7 @@ import static dev.holdfast.bench.report.Metric.*;
 import static dev.holdfast.bench.subject.Subject.*;
 import static dev.holdfast.bench.subject.Use.*;
 
+import dev.holdfast.bench.report.Expectation;
 import dev.holdfast.bench.report.Metric;
 import dev.holdfast.bench.report.Numbers;
 import dev.holdfast.bench.subject.Subject;
@@ -18,7 +19,7 @@ import java.util.List;
 public final class Works {
 
     /** The number of JVMs that compete for one lock. */
-    static final int JVMS = 3;
+    private static final int JVMS = 3;
 
     private static final int MANY = 10_000;
 
@@ -38,8 +39,14 @@ public final class Works {
 
     private static final Subject[] COUNTERS = {LETTUCE, REDISSON, HOLDFAST, HOLDFAST_REDISSON, HOLDFAST_JEDIS};
 
+    private static final Expectation[] PLAIN_LOCK = {
+        ratio(HOLDFAST_PLAIN, LETTUCE, THROUGHPUT).atLeast(0.95),
+        ratio(HOLDFAST_PLAIN, SHEDLOCK, THROUGHPUT).atLeast(1),
+        ratio(HOLDFAST_PLAIN, SHEDLOCK, SERVER_CPU).atMost(1)
+    };
+
     /** Many short rounds, so that each is compared with one of the same second. */
-    private static final RoundPlan MANY_SHORT = new RoundPlan(4, 25, Duration.ofMillis(100)).compilingLonger(10);
+    private static final RoundPlan MANY_SHORT = new RoundPlan(4, 25, Duration.ofMillis(100)).compilingLonger(25);
 
     /** The time is that of the standstill. */
     private static final RoundPlan STANDSTILLS = new RoundPlan(0, 5, Duration.ofSeconds(4));
@@ -52,7 +59,7 @@ public final class Works {
 
     /** The works whose results depend on the latency to the server; of similar ones only some. */
     private static final String DELAYED =
-            "uncontended-.*|plain-.*|one-lock-(16|1000)|try-.*|jvms-(1-0|1-1|4-1)ms|semaphore|read|read-write"
+            "uncontended-.*|one-lock-(16|1000)|try-.*|jvms-(1-0|1-1|4-1)ms|semaphore|read|read-write"
                     + "|increment-(1|64|async)";
 
     private Works() {}
@@ -93,7 +100,7 @@ public final class Works {
                                 new Contender(FEW_THREADS, HOLDFAST, sharedLock(16)),
                                 new Contender(MANY_THREADS, HOLDFAST, sharedLock(1_000)))
                         .expect(ratio(MANY_THREADS, FEW_THREADS, THROUGHPUT).atLeast(0.8)),
-                Work.of("metrics-1", "What metrics cost: lock and unlock, 1 thread")
+                Work.of("metrics-1", "Overhead of metrics: lock and unlock, 1 thread")
                         .by(ownLocks(1), HOLDFAST, HOLDFAST_METERS, HOLDFAST_METERED)
                         .expect(
                                 ratio(HOLDFAST_METERS, HOLDFAST, THROUGHPUT).atLeast(0.95),
@@ -101,12 +108,14 @@ public final class Works {
                                 ratio(HOLDFAST_METERS, HOLDFAST, ALLOCATED),
                                 ratio(HOLDFAST_METERED, HOLDFAST, ALLOCATED))
                         .plan(usual -> MANY_SHORT),
-                Work.of("try-same", "try-lock that fails, held by the same client")
+                Work.of("try-same", "Failed tryAcquire of a lock held by the same client")
                         .by(LockTrials::tryOwn, LOCKS)
                         .expect(value(READS).atMost(0.05), beside(REDISSON)),
-                Work.of("try-other", "try-lock that fails, held by another client")
+                Work.of("try-other", "Failed tryAcquire of a lock held by another client")
                         .by(LockTrials::tryOther, LOCKS)
+                        .by(LockTrials::tryOther, HOLDFAST_PLAIN)
                         .expect(value(READS).atMost(1.05), beside(REDISSON))
+                        .alsoExpect(PLAIN_LOCK)
                         .plan(RoundPlan::finer),
                 jvms(
                                 1,
@@ -165,43 +174,40 @@ public final class Works {
                 Work.of("ids-1", "Ids, 1 thread")
                         .by(Load.of(1, Operation.fastUse(IDS)), COUNTERS)
                         .expect(value(THROUGHPUT).atLeast(5e6)),
-                Work.of("start-cold", "From main to the first lock, a new JVM each")
+                Work.of("start-cold", "Cold start: from main to the first lock")
                         .by(ClientTrials::startJvm, LOCKS)
                         .expect(
                                 ratio(HOLDFAST, LETTUCE, READY).atMost(1.2),
                                 ratio(HOLDFAST, REDISSON, READY).atMost(1))
-                        .plan(usual -> new RoundPlan(1, 2 * usual.rounds() - 1, Duration.ZERO)),
-                Work.of("start-warm", "From connect to the first lock, in a JVM that did it before")
+                        .plan(usual -> new RoundPlan(1, usual.rounds(), Duration.ZERO)),
+                Work.of("start-warm", "Warm start: from connect to the first lock, in a running JVM")
                         .by(ClientTrials::start, LOCKS)
                         .expect(ratio(HOLDFAST, LETTUCE, READY).atMost(1.2))
-                        .plan(usual -> FEW),
-                Work.of("heap-held", "Heap for each held lock")
+                        .plan(usual -> new RoundPlan(usual.rounds(), 3 * usual.rounds(), Duration.ofMillis(50))),
+                Work.of("heap-held", "Heap per held lock")
                         .by(ClientTrials::heapOfHolds, REDISSON, SPRING, HOLDFAST)
                         .expect(ratio(HOLDFAST, REDISSON, HEAP))
                         .plan(usual -> FEW),
-                Work.of("heap-waiting", "Heap for each waiter without a thread")
+                Work.of("heap-waiting", "Heap per asynchronous waiter")
                         .by(ClientTrials::heapOfWaiters, REDISSON, HOLDFAST)
                         .expect(ratio(HOLDFAST, REDISSON, HEAP))
                         .plan(usual -> FEW),
-                Work.of("renewals", "50 000 held leases")
+                Work.of("renewals", "Renewal of 50 000 held leases")
                         .by(ClientTrials::renewals, REDISSON, SPRING, HOLDFAST, HOLDFAST_REDISSON)
                         .expect(value(CLIENT_LOAD).atMost(5), value(SERVER_LOAD))
                         .plan(usual -> ONE_RENEWAL),
-                Work.of("quorum-5", "Acquiring a lock of five servers, and of one")
+                Work.of("quorum-5", "Acquiring a lock on a quorum of five servers, and on one server")
                         .by(LockTrials::acquire, HOLDFAST, HOLDFAST_QUORUM)
                         .expect(
                                 ratio(HOLDFAST_QUORUM, HOLDFAST, P50).atMost(2.5),
                                 ratio(HOLDFAST_QUORUM, HOLDFAST, P99)),
-                plain("own-1", "lock and unlock, 1 thread", ownLocks(1)),
-                plain("own-16", "lock and unlock, 16 threads with separate locks", ownLocks(16)),
-                plain("try", "try-lock that fails, held by another client", LockTrials::tryOther),
-                Work.of("registry-own", "Spring's LockRegistry, each thread its own locks, 1 thread")
+                Work.of("registry-own", "Spring's LockRegistry, separate locks per thread, 1 thread")
                         .by(ownLocks(1), SPRING, HOLDFAST_REGISTRY)
                         .expect(ratio(HOLDFAST_REGISTRY, SPRING, THROUGHPUT).atLeast(1)),
                 Work.of("registry-one", "Spring's LockRegistry, one lock, 16 threads")
                         .by(sharedLock(16), SPRING, HOLDFAST_REGISTRY)
                         .expect(ratio(HOLDFAST_REGISTRY, SPRING, THROUGHPUT).atLeast(1)),
-                Work.of("provider-own", "ShedLock's LockProvider, each thread its own locks, 1 thread")
+                Work.of("provider-own", "ShedLock's LockProvider, separate locks per thread, 1 thread")
                         .by(ownLocks(1), SHEDLOCK, HOLDFAST_PROVIDER)
                         .expect(ratio(HOLDFAST_PROVIDER, SHEDLOCK, THROUGHPUT).atLeast(1)));
     }
@@ -215,26 +221,16 @@ public final class Works {
     }
 
     private static Work uncontended(int threads) {
-        return Work.of(
-                        "uncontended-" + threads,
-                        "Lock and unlock, each thread with separate locks, " + threads(threads))
+        return Work.of("uncontended-" + threads, "Lock and unlock, separate locks per thread, " + threads(threads))
                 .by(ownLocks(threads), LOCKS)
+                .by(ownLocks(threads), HOLDFAST_PLAIN)
                 .expect(beside(LETTUCE).atLeast(0.9), beside(REDISSON), beside(SPRING))
-                .plan(RoundPlan::finer);
-    }
-
-    private static Work plain(String id, String title, Trial.Opening opening) {
-        return Work.of("plain-" + id, "Plain lock: " + title)
-                .by(opening, LETTUCE, SHEDLOCK, HOLDFAST_PLAIN)
-                .expect(
-                        ratio(HOLDFAST_PLAIN, LETTUCE, THROUGHPUT).atLeast(0.95),
-                        ratio(HOLDFAST_PLAIN, SHEDLOCK, THROUGHPUT).atLeast(1),
-                        ratio(HOLDFAST_PLAIN, SHEDLOCK, SERVER_CPU).atMost(1))
+                .alsoExpect(PLAIN_LOCK)
                 .plan(RoundPlan::finer);
     }
 
     private static Work retained(int threads) {
-        String title = "Lock and unlock again and again, each thread with separate locks that are retained, ";
+        String title = "Repeated lock and unlock, separate locks per thread, with retention, ";
         return Work.of("retained-" + threads, title + threads(threads))
                 .by(ownLocks(threads), LETTUCE, HOLDFAST_RETAINING);
     }
@@ -253,7 +249,7 @@ public final class Works {
                 .by(others)
                 .by(JvmTrials.contention(JVMS, threads, heldMillis), WAITING)
                 .expect(beside(REDISSON), beside(SPRING))
-                .plan(usual -> heldMillis == 0 ? usual.forSeveralJvms() : usual.compilingLonger(2));
+                .plan(usual -> heldMillis == 0 ? usual.forSeveralJvms() : usual.compilingLonger(3));
     }
 
     private static Work increments(String id, String title, int threads, Operation operation) {

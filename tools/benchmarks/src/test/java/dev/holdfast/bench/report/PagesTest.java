@@ -3,6 +3,7 @@ package dev.holdfast.bench.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.holdfast.bench.report.Figures.CurveFigures;
 import dev.holdfast.bench.report.Figures.WorkFigures;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,10 +26,13 @@ final class PagesTest {
     /** After a change of the pages: {@code ./demo bench --render docs/performance/figures.json}. */
     @Test
     void pagesOfTheManualAreWhatTheirStoredFiguresGive() throws IOException {
-        Pages.write(Figures.read(DOCS.resolve("performance/figures.json")), directory.resolve("performance.md"));
+        Pages.writeOverview(
+                Figures.read(DOCS.resolve("performance/figures.json")), directory.resolve("performance.md"));
         try (Stream<Path> written = Files.walk(directory)) {
             assertThat(written.filter(Files::isRegularFile).toList())
-                    .hasSizeGreaterThan(10)
+                    .contains(directory.resolve("performance.md"))
+                    .as("the page, the figures and up to four plots")
+                    .hasSizeBetween(2, 6)
                     .allSatisfy(file ->
                             assertThat(DOCS.resolve(directory.relativize(file))).hasSameTextualContentAs(file));
         }
@@ -43,10 +48,10 @@ final class PagesTest {
     @Test
     void firstPageComparesTheLibrariesInWords() throws IOException {
         assertThat(overview(Map.of("Holdfast", 6_000.0, "Redisson", 3_000.0, "bare Lettuce", 7_000.0)))
-                .contains("measured by `./demo bench --quick`")
+                .contains("One run of `./demo bench --quick`")
                 .contains("|  | Holdfast | Redisson | bare Lettuce |")
-                .contains("#increment-1) | 6 000 (0.25) | 3 000 (0.25) | 7 000 (0.25) |")
-                .doesNotContain("behind", "added to each round trip");
+                .contains("1 thread | 6 000 (0.25) | 3 000 (0.25) | 7 000 (0.25) |")
+                .doesNotContain("behind", "RTT", "Fleets");
     }
 
     @Test
@@ -59,6 +64,39 @@ final class PagesTest {
     @Test
     void smallDifferencesAreNoLoss() throws IOException {
         assertThat(overview(Map.of("Holdfast", 6_000.0, "Redisson", 6_100.0))).doesNotContain("behind");
+    }
+
+    @Test
+    void retryOnlyClientsArePeersAndThePlainLockIsComparedToo() throws IOException {
+        assertThat(overview(Map.of("Holdfast", 6_000.0, "Holdfast, plain lock", 4_000.0, "Spring (spin)", 8_000.0)))
+                .contains("25 % slower than Spring (spin); plain lock 50 % slower than Spring (spin)\n");
+    }
+
+    @Test
+    void rowsWithAddedLatencyAndFleetsAreComparedToo() throws IOException {
+        Figures figures = new Figures();
+        Map<String, Sample> rates = Map.of(
+                "Holdfast", new Sample().with(Metric.THROUGHPUT, 400).with(Metric.P99, 3_000),
+                "ShedLock", new Sample().with(Metric.THROUGHPUT, 400).with(Metric.P99, 2_000));
+        figures.works().add(new WorkFigures("uncontended-1+1 ms", "", rates, List.of()));
+        Map<Integer, Map<String, Sample>> points = new TreeMap<>();
+        for (int clients : List.of(10, 1_000)) {
+            points.put(clients, Map.of("Holdfast", fleet(clients / 5.0, 2), "Redisson", fleet(clients / 10.0, 3)));
+        }
+        figures.curves().add(new CurveFigures("fleet-single-waiting", "Waiting", "clients", points));
+        Path page = directory.resolve("page.md");
+        Pages.writeOverview(figures, page);
+        assertThat(Files.readString(page))
+                .contains("- Lock and unlock, 1 thread, +1 ms RTT: p99 50 % above ShedLock\n")
+                .contains("| One server, waiting | 2 / 200 | 1 / 100 | - (-) | - (-) | 2 (3) |")
+                .contains("- Fleets, where Redisson costs less: One server, waiting (commands)\n");
+        assertThat(directory.resolve("page/fleet-single-waiting-command-rate.svg"))
+                .exists();
+        assertThat(directory.resolve("page-details.md")).doesNotExist();
+    }
+
+    private static Sample fleet(double commands, double connections) {
+        return new Sample().with(Metric.COMMAND_RATE, commands).with(Metric.CONNECTIONS, connections);
     }
 
     private String overview(Map<String, Double> rates) throws IOException {

@@ -24,4 +24,13 @@ final class WarmUpTest {
         WarmUp.untilCompiled(ofMillis(2_500), ofSeconds(1), time -> compiling.remove());
         assertThat(compiling).containsExactly(50L, 49L, 7L);
     }
+
+    @Test
+    void endsByTheClockWhenAStepOverruns() throws Exception {
+        WarmUp.untilCompiled(ofMillis(5), ofMillis(1), time -> {
+            Thread.sleep(10);
+            return compiling.remove();
+        });
+        assertThat(compiling).containsExactly(400L, 50L, 49L, 7L);
+    }
 }

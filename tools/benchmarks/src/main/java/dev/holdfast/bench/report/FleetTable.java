@@ -1,0 +1,95 @@
+package dev.holdfast.bench.report;
+
+import static dev.holdfast.bench.subject.Subject.HOLDFAST;
+import static dev.holdfast.bench.subject.Subject.REDISSON;
+
+import dev.holdfast.bench.report.Figures.CurveFigures;
+import dev.holdfast.bench.subject.Subject;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The overview's section about fleets: commands at every size, and the other costs at the largest. */
+final class FleetTable {
+
+    private record Row(String curve, String words, Metric commands) {}
+
+    private static final List<Row> ROWS = List.of(
+            new Row("fleet-single-idle", "One server, idle", Metric.COMMAND_RATE),
+            new Row("fleet-single-waiting", "One server, waiting", Metric.COMMAND_RATE),
+            new Row("fleet-sentinel-idle", "Sentinel, idle", Metric.COMMAND_RATE),
+            new Row("fleet-sentinel-waiting", "Sentinel, waiting", Metric.COMMAND_RATE),
+            new Row("fleet-cluster-idle", "Cluster, idle", Metric.COMMAND_RATE),
+            new Row("fleet-cluster-waiting", "Cluster, waiting", Metric.COMMAND_RATE),
+            new Row("fleet-single-lock", "Per hold: one lock, held for 10 ms", Metric.PER_HOLD),
+            new Row("fleet-single-semaphore", "Per hold: semaphore of 8, held for 100 ms", Metric.PER_HOLD));
+
+    private final List<String> behind = new ArrayList<>();
+    private final Table table = new Table(
+            "",
+            Stream.of("Holdfast: commands", "Redisson: commands", "kB/s", "Server CPU, %", "Connections per client"));
+    private List<Integer> sizes = List.of();
+
+    FleetTable(Figures figures) {
+        for (Row row : ROWS) figures.curve(row.curve()).ifPresent(curve -> add(row, curve));
+    }
+
+    private void add(Row row, CurveFigures curve) {
+        sizes = List.copyOf(curve.points().keySet());
+        int largest = Collections.max(sizes);
+        Sample ours = result(curve, largest, HOLDFAST);
+        Sample theirs = result(curve, largest, REDISSON);
+        List<String> cells = new ArrayList<>();
+        for (Subject library : List.of(HOLDFAST, REDISSON)) {
+            cells.add(sizes.stream()
+                    .map(size -> Numbers.whole(result(curve, size, library).get(row.commands())))
+                    .collect(Collectors.joining(" / ")));
+        }
+        List<String> losses = new ArrayList<>();
+        if (sizes.stream()
+                .anyMatch(size -> isMore(result(curve, size, HOLDFAST), result(curve, size, REDISSON), row.commands())))
+            losses.add("commands");
+        for (Metric metric : List.of(Metric.TRAFFIC, Metric.SERVER_LOAD, Metric.CONNECTIONS)) {
+            cells.add(Numbers.whole(ours.get(metric)) + " (" + Numbers.whole(theirs.get(metric)) + ")");
+            if (isMore(ours, theirs, metric)) losses.add(metric.title().replace("/client", ""));
+        }
+        table.row(row.words(), cells.stream());
+        if (!losses.isEmpty()) behind.add(row.words() + " (" + String.join(", ", losses) + ")");
+    }
+
+    private static boolean isMore(Sample ours, Sample theirs, Metric metric) {
+        return ours.get(metric) > Overview.NOTICEABLE * theirs.get(metric);
+    }
+
+    private static Sample result(CurveFigures curve, int size, Subject library) {
+        return curve.points().getOrDefault(size, Map.of()).getOrDefault(library.title(), new Sample());
+    }
+
+    /** The rows in which Redisson costs less, each with what it needs less of. */
+    List<String> behind() {
+        return behind;
+    }
+
+    /** Empty if no fleet was measured. */
+    String text() {
+        if (sizes.isEmpty()) return "";
+        String commands = sizes.stream().map(Numbers::whole).collect(Collectors.joining(" / "));
+        return """
+
+                ## Fleets
+
+                Commands per second (or per hold) that %s clients send in total, without those inside scripts. \
+                The last three columns
+                are for %s clients, with Redisson in brackets. All processes count, less their load without clients: \
+                3 servers and 3 Sentinels,
+                or 3 cluster nodes and their bus. Waiting clients queue for one held lock. Clients share event loops but not \
+                connections. Redisson's
+                pools keep 1 idle connection instead of the default 24, with which 1 000 clients would exceed the default \
+                `maxclients`.
+
+                %s""".formatted(commands, Numbers.whole(Collections.max(sizes)), table);
+    }
+}
