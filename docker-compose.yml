@@ -1,16 +1,16 @@
-# The demo under the eyes of Prometheus and Grafana: docker compose up --build, then
-#   http://localhost:8080  the demo's page      (each run lasts an hour, and then the next one begins)
+# The demo with Prometheus and Grafana: docker compose up --build, then
+#   http://localhost:8080  the demo's live page (the demo restarts every hour)
 #   http://localhost:9090  Prometheus, with the alerts of docs/dashboards/alerts.yml
 #   http://localhost:3000  Grafana, with the dashboard of docs/dashboards/holdfast.json
 #
-# All of them share one network, as if on one machine: the workers' ports are other ones in each run, and on 127.0.0.1.
+# All services share one network namespace, because the workers listen on random ports of 127.0.0.1.
 
 services:
   redis:
     image: redis:7.4
     # Nothing is worth keeping.
     command: [redis-server, --save, '', --appendonly, 'no']
-    # The network's ports, which only this machine reaches.
+    # The ports of all services, published on localhost only.
     ports:
       - 127.0.0.1:8080:8080
       - 127.0.0.1:9090:9090
@@ -50,7 +50,7 @@ services:
   grafana:
     image: grafana/grafana:11.4.0
     environment:
-      # Whoever looks may look; the port is open on this machine only.
+      # No login; the port is published on localhost only.
       GF_AUTH_ANONYMOUS_ENABLED: 'true'
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /var/lib/grafana/dashboards/holdfast.json
       GF_ANALYTICS_REPORTING_ENABLED: 'false'

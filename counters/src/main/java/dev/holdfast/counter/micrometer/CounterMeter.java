@@ -13,58 +13,57 @@ public enum CounterMeter {
     /** The meter {@code holdfast.counter.command}. */
     COMMANDS(timer(
             "holdfast.counter.command",
-            "Time from first sending a command to its answer. Commands without an answer do not count",
+            "Command latency, from the first attempt to the reply. Excludes commands that got no reply",
             MeterTag.GROUP)),
     /** The meter {@code holdfast.counter.combined}. */
     CALLS(summary(
             "holdfast.counter.combined",
             "calls",
-            "Calls that went together in one command. The sum is the number of calls that were answered, the"
-                    + " mean is how many share a command",
+            "Batch size: calls combined into one command. The sum is the number of completed calls",
             MeterTag.GROUP)),
     /** The meter {@code holdfast.counter.repeated}. */
     REPEATED(counter(
             "holdfast.counter.repeated",
-            "Commands that were sent again. None of them is counted twice: the first was certainly not"
-                    + " executed, or the counter is exactly once",
+            "Retried commands. None is applied twice: either the first attempt was not executed, or the "
+                    + "counter is exactly-once",
             MeterTag.GROUP)),
     /** The meter {@code holdfast.counter.failed}. */
     FAILED(counter(
             "holdfast.counter.failed",
-            "Calls that failed. `unavailable`: not executed, and may succeed later; `refused`: not executed,"
-                    + " and will be refused again; `unsent`: held back by a circuit breaker; `unknown`: sent and not"
-                    + " answered, so perhaps executed; `other`: anything else",
+            "Failed calls. `unavailable`: not executed, retryable; `refused`: not executed, not "
+                    + "retryable; `unsent`: blocked by an open circuit breaker; `unknown`: sent without a reply, "
+                    + "so possibly executed; `other`: anything else",
             MeterTag.GROUP,
             MeterTag.of("kind", FailureKind.values()))),
     /** The meter {@code holdfast.counter.sessions.lost}. */
     SESSIONS_LOST(counter(
             "holdfast.counter.sessions.lost",
-            "Sessions of exactly-once counters that Redis had forgotten",
+            "Sessions of exactly-once counters that no longer existed in Redis",
             MeterTag.GROUP)),
     /** The meter {@code holdfast.counter.reservations.lapsed}. */
     LAPSED(counter(
             "holdfast.counter.reservations.lapsed",
-            "Reserved units that went back because nobody committed, cancelled or renewed the reservation in"
-                    + " time. Each client counts those that its own calls found",
+            "Units returned because their reservation expired before it was committed, cancelled or "
+                    + "renewed. Each client counts the expirations that its own calls find",
             MeterTag.GROUP)),
     /** The meter {@code holdfast.counter.flushes.failed}. */
     FLUSHES_FAILED(counter(
             "holdfast.counter.flushes.failed",
-            "Failed writes of buffered counters. What could not be written stays in the buffer",
+            "Failed flushes of buffered counters. The unwritten amount stays in the buffer",
             MeterTag.GROUP)),
     /** The meter {@code holdfast.counter.unaccounted}. */
     UNACCOUNTED(counter(
             "holdfast.counter.unaccounted",
-            "Amounts that buffered counters sent without getting an answer, so they may be added or not."
-                    + " Subtractions count as positive amounts too",
+            "Absolute amounts that buffered counters flushed without getting a reply. They may or may "
+                    + "not have been applied",
             MeterTag.GROUP)),
     /** The meter {@code holdfast.rate.limited}. */
-    RATE_LIMITED(counter("holdfast.rate.limited", "Calls that a rate limiter refused", MeterTag.GROUP)),
+    RATE_LIMITED(counter("holdfast.rate.limited", "Calls rejected by a rate limiter", MeterTag.GROUP)),
     /** The meter {@code holdfast.sequencer.standing}. */
     STANDING(timer(
             "holdfast.sequencer.standing",
-            "For how long a stream has expected the same event while others wait, recorded once a lease. That event is"
-                    + " missing, or its handler fails or hangs",
+            "Time a stream has been stalled on one event while later events wait, recorded once per "
+                    + "lease period. The event is missing, or its handler fails or hangs",
             MeterTag.GROUP));
 
     private final MeterDefinition definition;

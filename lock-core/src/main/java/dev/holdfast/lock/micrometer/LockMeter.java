@@ -17,124 +17,124 @@ public enum LockMeter {
     /** The meter {@code holdfast.lock.acquire}. */
     ACQUIRE(timer(
             "holdfast.lock.acquire",
-            "Duration of calls that acquire, from the call to its result. `acquired`: the caller holds it;"
-                    + " `timeout`: somebody else held it for the whole wait, or at the only try; `cancelled`: the"
-                    + " thread was interrupted, or the stage was cancelled; `unavailable`: Redis was out of reach or"
-                    + " refused; `unknown`: Redis did not answer; `failed`: any other reason, such as a closed client",
+            "Wait time of acquire calls. `acquired`: success; `timeout`: the wait timed out, or a single "
+                    + "try found the lock busy; `cancelled`: the"
+                    + " thread was interrupted, or the stage was cancelled; `unavailable`: Redis was unreachable "
+                    + "or rejected the command; `unknown`: Redis did not reply; `failed`: any other reason, such "
+                    + "as a closed client",
             Tags.KIND,
             MeterTag.GROUP,
             MeterTag.of("outcome", Outcome.values()))),
     /** The meter {@code holdfast.lock.arrivals}. */
     ARRIVALS(counter(
             "holdfast.lock.arrivals",
-            "Holds, by the way in which they were acquired. `fresh`: granted by the first answer of Redis;"
-                    + " `hand_over`: passed on by another caller of this process, without a round trip; `message`:"
-                    + " granted to a waiter, which got a message about it; `poll`: granted to a waiter, which found it"
-                    + " by asking again. Many `poll` mean that messages get lost",
+            "Acquisitions by path. `fresh`: granted on the first request; `hand_over`: local handoff "
+                    + "within this process, without a round trip; `message`: a waiter was notified by pub/sub; "
+                    + "`poll`: a waiter found its grant by polling. A high `poll` rate means that notifications "
+                    + "are being lost",
             Tags.KIND,
             MeterTag.GROUP,
             MeterTag.of("arrival", Arrival.values()))),
     /** The meter {@code holdfast.lock.hold}. */
     HOLD(timer(
             "holdfast.lock.hold",
-            "Duration of holds, from the acquisition to the release or the loss. `released`: held until the"
-                    + " release; `expired`: not renewed in time; `lost`: Redis had forgotten the lease; `unknown`:"
-                    + " Redis did not answer the release",
+            "Hold time, from acquisition to release or loss. `released`: released normally; `expired`: "
+                    + "not renewed in time; `lost`: the lease no longer existed in Redis; `unknown`: Redis did not "
+                    + "reply to the release",
             Tags.KIND,
             MeterTag.GROUP,
             MeterTag.of("outcome", ReleaseOutcome.values()))),
     /** The meter {@code holdfast.lock.held}. */
-    HELD(gauge("holdfast.lock.held", "Leases that callers of this process hold now", Tags.KIND, MeterTag.GROUP)),
+    HELD(gauge("holdfast.lock.held", "Leases currently held by this process", Tags.KIND, MeterTag.GROUP)),
     /** The meter {@code holdfast.lock.held.longest}. */
     LONGEST_HOLD(timeGauge(
             "holdfast.lock.held.longest",
-            "Age of the oldest lease that is held now; 0 if none is held",
+            "Age of the oldest lease currently held; 0 if there is none",
             Tags.KIND,
             MeterTag.GROUP)),
     /** The meter {@code holdfast.lock.lease.remaining}. */
     REMAINING(timeGauge(
             "holdfast.lock.lease.remaining",
-            "The shortest time that a lease has left now, or had left when it was renewed in the last one to two"
-                    + " minutes. No value if nothing was held",
+            "Lowest remaining TTL of any lease, now or at a renewal in the last one to two minutes. No "
+                    + "value if no lease was held",
             Tags.KIND,
             MeterTag.GROUP)),
     /** The meter {@code holdfast.lock.waiting}. */
-    WAITING(gauge("holdfast.lock.waiting", "Callers of this process that wait now", Tags.KIND, MeterTag.GROUP)),
+    WAITING(gauge("holdfast.lock.waiting", "Callers currently waiting in this process", Tags.KIND, MeterTag.GROUP)),
     /** The meter {@code holdfast.lock.waiting.longest}. */
     LONGEST_WAIT(timeGauge(
             "holdfast.lock.waiting.longest",
-            "For how long the caller that came first has waited; 0 if nobody waits",
+            "Wait time so far of the oldest waiter; 0 if there is none",
             Tags.KIND,
             MeterTag.GROUP)),
     /** The meter {@code holdfast.lock.lost}. */
     LOST(counter(
             "holdfast.lock.lost",
-            "Leases that ended before their release. `expired`: not renewed in time; `refused`: Redis had"
-                    + " forgotten the lease; `revoked`: somebody forced the release",
+            "Leases lost before their release. `expired`: not renewed in time; `refused`: the lease no "
+                    + "longer existed in Redis; `revoked`: force-released",
             Tags.KIND,
             MeterTag.GROUP,
             Tags.CAUSE)),
     /** The meter {@code holdfast.lock.abandoned}. */
     ABANDONED(counter(
             "holdfast.lock.abandoned",
-            "Leases that the application dropped without a release: a fault in the application",
+            "Leaked leases, which the application dropped without releasing them. This is an application bug",
             Tags.KIND,
             MeterTag.GROUP)),
     /** The meter {@code holdfast.lock.renewal.lag}. */
     RENEWAL_LAG(timer(
             "holdfast.lock.renewal.lag",
-            "How much later than due renewals were sent. Only renewals that Redis answered count",
+            "Delay between a renewal's scheduled time and its sending. Includes only renewals that got a reply",
             Tags.KIND,
             MeterTag.GROUP)),
     /** The meter {@code holdfast.lock.renewal.failures}. */
     RENEWAL_FAILURES(counter(
             "holdfast.lock.renewal.failures",
-            "Renewals that Redis did not answer. Each is repeated until the lease is over",
+            "Renewals that got no reply. Each is retried until the lease expires",
             Tags.KIND,
             MeterTag.GROUP)),
     /** The meter {@code holdfast.lock.messages.late}. */
     LATE_MESSAGES(counter(
             "holdfast.lock.messages.late",
-            "Messages about grants that came too late: the waiter had gone, or the grant was over",
+            "Grant notifications that arrived after the waiter had left or the grant had expired",
             Tags.KIND,
             MeterTag.GROUP)),
     /** The meter {@code holdfast.lock.yield.requests}. */
     YIELD_REQUESTS(counter(
             "holdfast.lock.yield.requests",
-            "Holders of this process that somebody asked to release",
+            "Release requests received by holders in this process",
             Tags.KIND,
             MeterTag.GROUP)),
     /** The meter {@code holdfast.fence.admitted}. */
-    FENCE_ADMITTED(counter("holdfast.fence.admitted", "Writers that a fence gate admitted", Tags.GATE, MeterTag.GROUP)),
+    FENCE_ADMITTED(counter("holdfast.fence.admitted", "Writes that a fence gate accepted", Tags.GATE, MeterTag.GROUP)),
     /** The meter {@code holdfast.fence.refused}. */
     FENCE_REFUSED(counter(
             "holdfast.fence.refused",
-            "Writers that a fence gate refused, because a newer holder had been there",
+            "Writes that a fence gate rejected because their fencing token was stale",
             Tags.GATE,
             MeterTag.GROUP)),
     /** The meter {@code holdfast.election.leading}. */
-    LEADING(gauge("holdfast.election.leading", "Candidates of this process that lead now", MeterTag.GROUP)),
+    LEADING(gauge("holdfast.election.leading", "Candidates in this process that are currently leader", MeterTag.GROUP)),
     /** The meter {@code holdfast.election.elected}. */
-    ELECTED(counter(
-            "holdfast.election.elected", "How often a candidate of this process became the leader", MeterTag.GROUP)),
+    ELECTED(counter("holdfast.election.elected", "Times a candidate in this process became leader", MeterTag.GROUP)),
     /** The meter {@code holdfast.election.lost}. */
     ELECTION_LOST(counter(
             "holdfast.election.lost",
-            "How often a candidate of this process stopped leading. `resigned`: it gave up, was closed, or"
+            "Times a candidate in this process lost leadership. `resigned`: it stepped down, was closed, or"
                     + " its task ended; the other causes are those of `holdfast.lock.lost`",
             MeterTag.GROUP,
             MeterTag.of("cause", ElectionMeters.End.values()))),
     /** The meter {@code holdfast.election.failures}. */
     ELECTION_FAILURES(counter(
             "holdfast.election.failures",
-            "Failures of Redis or of the leader's task. The candidate went on campaigning",
+            "Redis errors and failures of the leader's task. The candidate stays in the election",
             MeterTag.GROUP));
 
     /** Tags that several meters share. */
     private static final class Tags {
         static final MeterTag KIND = new MeterTag("kind", "");
         static final MeterTag CAUSE = MeterTag.of("cause", LossCause.values());
-        static final MeterTag GATE = new MeterTag("gate", "what the application calls it");
+        static final MeterTag GATE = new MeterTag("gate", "the name given by the application");
     }
 
     private final MeterDefinition definition;

@@ -12,31 +12,31 @@ public enum RedisMeter {
     /** The meter {@code holdfast.redis.roundtrip}. */
     ROUND_TRIP(timer(
             "holdfast.redis.roundtrip",
-            "Time from sending a script to the server's answer. Errors that the server answers count too. Locks that share a command count once, as `lock_each`",
-            new MeterTag("script", "name of the script's file; `other` above 250 of them"))),
+            "Round-trip time of a script, including error replies. Lock operations batched into one "
+                    + "command count once, as `lock_each`",
+            new MeterTag("script", "the script's file name; `other` beyond 250 scripts"))),
     /** The meter {@code holdfast.redis.failures}. */
     FAILURES(counter(
             "holdfast.redis.failures",
-            "Commands that failed. `unavailable`: not executed, and may succeed later; `refused`: not"
-                    + " executed, and will be refused again; `unsent`: held back by a circuit breaker; `unknown`: sent"
-                    + " and not answered, so perhaps executed; `other`: anything else",
+            "Failed commands. `unavailable`: not executed, retryable; `refused`: not executed, not "
+                    + "retryable; `unsent`: blocked by an open circuit breaker; `unknown`: sent without a reply, "
+                    + "so possibly executed; `other`: anything else",
             MeterTag.of("kind", FailureKind.values()))),
     /** The meter {@code holdfast.redis.script.resends}. */
     RESENDS(counter(
             "holdfast.redis.script.resends",
-            "Scripts that were sent as text, because the server did not know their digest: at the first use,"
-                    + " after a restart, after a failover")),
+            "Scripts sent in full because they were not in the server's script cache: on first use, or "
+                    + "after a restart or failover")),
     /** The meter {@code holdfast.redis.messages}. */
-    MESSAGES(counter("holdfast.redis.messages", "Messages that this client received")),
+    MESSAGES(counter("holdfast.redis.messages", "Pub/sub notifications received")),
     /** The meter {@code holdfast.redis.subscriptions.resumed}. */
     RESUMED(counter(
             "holdfast.redis.subscriptions.resumed",
-            "Subscriptions that were made again after a lost connection. Messages sent in between are lost")),
+            "Resubscriptions after a reconnect. Notifications published during the gap are lost")),
     /** The meter {@code holdfast.redis.resets}. */
     RESETS(counter(
             "holdfast.redis.resets",
-            "Connections that were closed because an answer belonged to another command. This should never"
-                    + " happen"));
+            "Connections closed because a reply did not match its request. This should never" + " happen"));
 
     private final MeterDefinition definition;
 

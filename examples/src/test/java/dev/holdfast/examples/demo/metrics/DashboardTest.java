@@ -99,7 +99,7 @@ final class DashboardTest {
                 .extracting(panel -> text(panel, "title"))
                 .containsExactly(
                         "Overview",
-                        "By group of names: who waits for what",
+                        "By lock group",
                         "By process",
                         "Loss and renewal",
                         "Elections",
