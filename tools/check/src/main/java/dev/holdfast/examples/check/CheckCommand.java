@@ -40,27 +40,29 @@ import picocli.CommandLine.Option;
         version = "Holdfast demo 0.1.0",
         sortOptions = false,
         usageHelpAutoWidth = true,
-        header = {"Does it keep its promises when things break? Histories from real servers, and a judge.", ""},
+        header = {"Injects faults into real clients and servers, and checks the recorded history.", ""},
         descriptionHeading = "%n",
         description = {
-            "Several JVMs take locks, write to something that checks fencing tokens, and count, while clients and servers are "
-                    + "killed, stopped, cut off and given wrong clocks. Each writes down what it sees. Then a judge that believes "
-                    + "neither clients nor servers compares the histories with docs/guarantees.md.",
+            "Several JVMs acquire locks, write to a resource that checks fencing tokens, and increment "
+                    + "counters, while clients and servers are killed, paused and partitioned, and clocks jump. "
+                    + "Each JVM records a history. An independent checker then compares the histories with "
+                    + "docs/guarantees.md.",
             "",
-            "A mild phase comes first: default options, and only pauses and silences of 50 ms to 5 s, slow links and "
+            "A mild phase comes first: default options, and only pauses and partitions of 50 ms to 5 s, "
+                    + "slow links and "
                     + "reconnects. A plain SET NX PX lock runs under the same faults, and Holdfast must survive what that survives.",
             "",
-            "The same checks also run on locks that are broken on purpose, and have to notice. The report is a page to pass on; "
-                    + "the histories beside it can be judged again, by --judge or by a program of yours: "
-                    + "README.txt there has their format.",
+            "The checks also run on deliberately broken locks, and must detect their bugs. The report is "
+                    + "a self-contained HTML page. The histories next to it can be rechecked with --judge or by "
+                    + "your own program; README.txt describes their format.",
             ""
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:everything that was checked held",
-            "1:a promise was broken",
-            "2:there was no run: bad option, Redis unreachable, histories unreadable",
-            "3:nothing was broken, but a check could not tell"
+            "0:all checks passed",
+            "1:a guarantee was violated",
+            "2:could not start: invalid option, Redis unreachable, histories unreadable",
+            "3:no violation, but a check was inconclusive"
         },
         footer = {
             "",
@@ -77,21 +79,20 @@ public final class CheckCommand extends DemoCommand {
 
     @Option(
             names = "--sentinel",
-            description = "start a primary with 2 replicas and 3 Sentinels, in place of a single server")
+            description = "start a primary with 2 replicas and 3 Sentinels instead of a single server")
     boolean sentinel;
 
-    @Option(names = "--cluster", description = "start a Redis Cluster of 3 primaries with a replica each")
+    @Option(names = "--cluster", description = "start a Redis Cluster of 3 primaries with one replica each")
     boolean cluster;
 
-    @Option(names = "--quorum", description = "start 3 independent servers, a majority of which keeps the locks")
+    @Option(names = "--quorum", description = "start 3 independent servers; a lock needs a majority")
     boolean quorum;
 
     @Option(
             names = "--redis",
             paramLabel = "URI",
-            description =
-                    "use this server, Sentinels or cluster, and break nothing but the clients and their connections; all "
-                            + "names begin with check- and are removed in the end")
+            description = "use this server, Sentinel or Cluster, and inject faults only into the clients and their "
+                    + "connections; all names start with check- and are deleted afterwards")
     @Nullable
     String redis;
 
@@ -101,7 +102,7 @@ public final class CheckCommand extends DemoCommand {
     @Option(
             names = "--threads",
             paramLabel = "N",
-            description = "threads of each for one lock, 1 to 16 (default: ${DEFAULT-VALUE})")
+            description = "threads per client and lock, 1 to 16 (default: ${DEFAULT-VALUE})")
     int threads = 2;
 
     @Option(
@@ -120,16 +121,16 @@ public final class CheckCommand extends DemoCommand {
     @Option(
             names = "--seed",
             paramLabel = "N",
-            description = "the same seed breaks the same things in the same order (default: a new one)")
+            description = "the same seed injects the same faults in the same order (default: random)")
     long seed = ThreadLocalRandom.current().nextInt(1, 1_000_000);
 
     @Option(
             names = "--faults",
             paramLabel = "LIST",
             split = ",",
-            description =
-                    "what to break: kill, pause, cut, partition, slow (clients), crash, freeze, clock (servers), or none "
-                            + "(default: all that is possible)")
+            description = "faults to inject: kill, pause, cut, partition, slow (clients), crash, freeze, clock "
+                    + "(servers), or none "
+                    + "(default: all that apply)")
     List<String> faults = new ArrayList<>();
 
     @Option(
@@ -137,18 +138,18 @@ public final class CheckCommand extends DemoCommand {
             paramLabel = "LIST",
             split = ",",
             description =
-                    "which locks and counters that are broken on purpose run beside: plain-del, own-numbers, no-check, "
+                    "deliberately broken locks and counters to run as controls: plain-del, own-numbers, no-check, "
                             + "no-notice, no-expiry, get-set, or none (default: all)")
     List<String> broken = new ArrayList<>();
 
     @Option(
             names = "--out",
             paramLabel = "DIR",
-            description = "a new or empty folder for the page and the histories (default: demo-runs/check-TIME)")
+            description = "a new or empty directory for the report and the histories (default: demo-runs/check-TIME)")
     @Nullable
     Path out;
 
-    @Option(names = "--judge", paramLabel = "DIR", description = "run nothing, and judge the histories in this folder")
+    @Option(names = "--judge", paramLabel = "DIR", description = "only check the histories in this directory")
     @Nullable
     Path judge;
 
@@ -190,13 +191,13 @@ public final class CheckCommand extends DemoCommand {
                 ProgressBar progress = bar(phase, settings.seconds())) {
             run.execute(second -> progress.stepTo(Math.min(second, settings.seconds())));
         } catch (IOException | UncheckedIOException failure) {
-            throw new DemoException("the run broke off: " + failure.getMessage(), failure);
+            throw new DemoException("the run was aborted: " + failure.getMessage(), failure);
         }
     }
 
     private int judge(Path folder) throws DemoException {
         if (!Files.isDirectory(folder)) {
-            throw refusal("--judge must be a folder of histories, not " + folder);
+            throw refusal("--judge must be a directory of histories, not " + folder);
         }
         try {
             History history = History.read(folder);
@@ -214,7 +215,7 @@ public final class CheckCommand extends DemoCommand {
                 case UNKNOWN -> 3;
             };
         } catch (IOException | IllegalArgumentException unreadable) {
-            throw new DemoException("cannot judge " + folder + ": " + unreadable.getMessage(), unreadable);
+            throw new DemoException("cannot check " + folder + ": " + unreadable.getMessage(), unreadable);
         }
     }
 
@@ -233,7 +234,7 @@ public final class CheckCommand extends DemoCommand {
             chosen.add(SetUp.GIVEN);
         }
         if (chosen.size() > 1) {
-            throw refusal("--sentinel, --cluster, --quorum and --redis exclude each other");
+            throw refusal("--sentinel, --cluster, --quorum and --redis are mutually exclusive");
         }
         return chosen.isEmpty() ? SetUp.SINGLE : chosen.get(0);
     }
@@ -280,10 +281,10 @@ public final class CheckCommand extends DemoCommand {
                                         .format(LocalDateTime.now(ZoneId.systemDefault())));
         try (Stream<Path> files = Files.exists(folder) ? Files.list(folder) : Stream.empty()) {
             if (files.findAny().isPresent()) {
-                throw refusal("--out must be a new or an empty folder, and " + folder + " has files");
+                throw refusal("--out must be a new or empty directory, but " + folder + " has files");
             }
         } catch (IOException none) {
-            throw refusal("--out must be a folder, not " + folder);
+            throw refusal("--out must be a directory, not " + folder);
         }
         return folder;
     }

@@ -60,7 +60,7 @@ final class CheckCommandTest {
     @Test
     void helpNamesAllThatCanBeBroken() {
         assertThat(run("--help")).isZero();
-        assertThat(said.toString()).contains("Exit codes:", "could not tell");
+        assertThat(said.toString()).contains("Exit codes:", "inconclusive");
         for (Check check : Check.values()) {
             assertThat(said.toString()).contains(check.twin());
         }
@@ -79,15 +79,15 @@ final class CheckCommandTest {
                 "--out=" + out);
         assertThat(said.toString())
                 .contains(
-                        "stood still",
-                        "late ones refused",
+                        "ms while it held locks, and then wrote",
                         "Holdfast survived what a plain lock survives.",
-                        "Everything that was checked held")
-                .doesNotContain("not found");
+                        "All checks passed")
+                .containsPattern("[1-9][0-9]* stale writes? rejected")
+                .doesNotContain("not detected");
         assertThat(code).isZero();
         String page = Files.readString(out.resolve("report.html"));
         assertThat(page)
-                .contains("Everything that was checked held", "SET NX PX</th>")
+                .contains("All checks passed", "SET NX PX</th>")
                 .doesNotContain("{{", "http:", "https:", "<script");
         assertThat(run("--judge=" + out)).as("judged again").isZero();
     }
@@ -98,7 +98,7 @@ final class CheckCommandTest {
     @Tag("demo")
     void noKindOfServersBreaksAPromise(String servers) {
         int code = run(servers, "--seconds=60", "--out=" + folder.resolve("run"));
-        assertThat(said.toString()).contains("(no-expiry)").doesNotContain("FAIL", "not found");
+        assertThat(said.toString()).contains("(no-expiry)").doesNotContain("FAIL", "not detected");
         assertThat(code).isZero();
     }
 
@@ -109,7 +109,7 @@ final class CheckCommandTest {
             server.command("SET", "theirs", "1");
             run("--redis=" + server.uri(), "--seconds=3", "--faults=pause", "--out=" + folder.resolve("run"));
             assertThat(said.toString())
-                    .contains("removed in the end", "stood still")
+                    .contains("deletes them afterwards", "ms while it held locks, and then wrote")
                     .doesNotContain("FAIL", server.uri());
             assertThat(server.command("KEYS", "*")).isEqualTo("theirs");
         }

@@ -22,19 +22,19 @@ public record History(List<Event> events) {
     public static final String MILD = "mild";
 
     private static final String FORMAT = """
-            What each process of a run saw, a line for each event, with a tab between the columns:
+            The history of each process: one event per line, with tab-separated columns.
 
-              time     microseconds since the run began, by the clock that all processes of a machine share
-              who      2.5 is thread 5 of client 2; resource is what the locks protect; run is what breaks things
-              what     see below
-              name     of the lock or counter. Before the slash: holdfast, or what is broken on purpose
+              time     microseconds since the run began, on the monotonic clock that all processes share
+              who      2.5 is thread 5 of client 2; resource is the protected resource; run is the fault injector
+              what     the event type, see below
+              name     of the lock or counter. Before the slash: holdfast, or the name of a deliberately broken implementation
               number   0 if there is none
               text     may be empty
 
-            Nothing has an exact time. A lock was granted between the lines "asks" and "gets". Its holder was in the critical
+            Times are bounds, not instants. A lock was granted between "asks" and "gets". Its holder was in the critical
             section from "gets" to "leaves". The folder "mild" has the histories of the mild phase, where "plain" is a SET NX PX lock.
 
-            To judge all files of a folder again: ./demo check --judge FOLDER
+            To recheck all files in a directory: ./demo check --judge DIR
 
             """;
 
@@ -96,7 +96,7 @@ public record History(List<Event> events) {
     public String fact(String name) {
         String value = facts().get(name);
         if (value == null) {
-            throw new IllegalArgumentException("no line says what its " + name + " is");
+            throw new IllegalArgumentException("the history does not record its " + name);
         }
         return value;
     }

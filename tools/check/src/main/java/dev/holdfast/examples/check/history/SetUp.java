@@ -6,7 +6,7 @@ public enum SetUp {
     SENTINEL("a primary with two replicas and three Sentinels"),
     CLUSTER("a Redis Cluster of three primaries with a replica each"),
     QUORUM("a quorum of three independent servers"),
-    GIVEN("a server that was running before");
+    GIVEN("an existing server");
 
     private final String text;
 

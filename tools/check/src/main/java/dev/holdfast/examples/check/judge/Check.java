@@ -3,41 +3,41 @@ package dev.holdfast.examples.check.judge;
 /** What is checked, and the lock or counter that is broken on purpose to show that the check would notice. */
 public enum Check {
     ONE_HOLDER(
-            "One holder at a time",
+            "Mutual exclusion",
             "One holder",
             "no two threads were between acquire() and release() of one lock at the same moment",
             "plain-del",
-            "SET NX PX, released by a DEL that does not look whose lock it is"),
+            "SET NX PX, released by a DEL without an owner check"),
     TOKENS(
-            "Fencing tokens grow",
+            "Fencing tokens increase",
             "Fencing tokens",
-            "who held a lock later had a larger token",
+            "each later holder had a larger token",
             "own-numbers",
-            "each client numbers its own holds"),
+            "each client generates its own tokens"),
     WRITES(
-            "No older write after a newer one",
+            "Stale writes are rejected",
             "Fence gates and guards",
-            "what the lock protects refused the writes of earlier holders",
+            "the protected resource accepted no older token after a newer one",
             "no-check",
-            "the resource takes every write and does not look at the token"),
+            "the resource accepts every write without checking the token"),
     LOSSES(
-            "Losses are told",
+            "Lost leases are reported",
             "Loss of a lease",
-            "who lost a lock before its release was told so",
+            "every holder that lost its lease was notified",
             "no-notice",
-            "SET NX PX, and nobody tells the holder that the time is over"),
+            "SET NX PX, and the holder is not notified when the TTL expires"),
     WAITS(
-            "Nobody waits for ever",
+            "No endless waits",
             "Order of waiting",
-            "everybody who asked for a lock had an answer",
+            "every acquire() call completed",
             "no-expiry",
-            "SET NX with an expiry of an hour: who dies keeps the lock"),
+            "SET NX with a TTL of one hour: a crashed holder keeps the lock"),
     COUNTS(
             "Each increment counts once",
             "Counters",
-            "the counter has all acknowledged increments, and unknown ones at most once",
+            "the counter includes every acknowledged increment, and each unacknowledged one at most once",
             "get-set",
-            "GET, then SET with one more");
+            "non-atomic increment: GET, then SET");
 
     private final String title;
     private final String guarantee;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All clients add one to a counter that began with zero. So no two of them get the same value, and in the end the counter has all
- * acknowledged increments, and at most those without an answer besides.
+ * acknowledged increments, and at most those with unknown outcome besides.
  */
 final class Counts {
 
@@ -47,8 +47,8 @@ final class Counts {
             unknown += open;
         }
         String text =
-                Text.count(counted, "acknowledged increment") + ", " + Text.number(unknown) + " without an answer";
-        return faults.finding(read && counted > 0, read ? text : text + "; nobody read the counter in the end");
+                Text.count(counted, "acknowledged increment") + ", " + Text.number(unknown) + " with unknown outcome";
+        return faults.finding(read && counted > 0, read ? text : text + "; the final value was not read");
     }
 
     private static void compare(Evidence evidence, Faults faults, @Nullable Event before, Event event) {
@@ -58,7 +58,7 @@ final class Counts {
         String what = "clients %s and %s both got %d from %s"
                 .formatted(before.who(), event.who(), event.number(), event.name());
         if (evidence.mayBeForgotten(before.at())) {
-            faults.excused(event.at(), what, "the last changes before a failover");
+            faults.excused(event.at(), what, "unreplicated updates before a failover");
         } else {
             faults.broken(event.at(), what);
         }
@@ -67,7 +67,7 @@ final class Counts {
     private static void total(
             Evidence evidence, Faults faults, List<Event> counter, Event total, long acknowledged, long open) {
         long missing = acknowledged - total.number();
-        String what = "%s is %d, after %d acknowledged increments and %d without an answer"
+        String what = "%s is %d, after %d acknowledged increments and %d with unknown outcome"
                 .formatted(total.name(), total.number(), acknowledged, open);
         long forgettable = counter.stream()
                 .filter(event -> event.what() == What.ADDED && evidence.mayBeForgotten(event.at()))
@@ -75,7 +75,7 @@ final class Counts {
         if (-missing > open || missing > forgettable) {
             faults.broken(total.at(), what);
         } else if (missing > 0) {
-            faults.excused(total.at(), what, "the last changes before a failover");
+            faults.excused(total.at(), what, "unreplicated updates before a failover");
         }
     }
 }

@@ -76,13 +76,13 @@ record Evidence(
     private Optional<String> failover(Disturbance each) {
         boolean replicated = setUp == SetUp.SENTINEL || setUp == SetUp.CLUSTER;
         return replicated && (each.fault() == Fault.CRASH || each.fault() == Fault.FREEZE)
-                ? Optional.of("a failover to a replica that lagged")
+                ? Optional.of("a failover to a lagging replica")
                 : Optional.empty();
     }
 
     private static Optional<String> jump(Disturbance each) {
         return each.fault() == Fault.CLOCK && each.number() > 0
-                ? Optional.of("a clock of Redis that jumps forward")
+                ? Optional.of("a forward jump of the Redis clock")
                 : Optional.empty();
     }
 }

@@ -34,7 +34,7 @@ final class Faults {
         excusedCount++;
         // One paused holder overlaps with hundreds, so a line for each would say the same.
         if (excused.stream().noneMatch(line -> line.endsWith(exception))) {
-            excused.add(Text.seconds(at) + ": " + what + ". The guarantees except " + exception);
+            excused.add(Text.seconds(at) + ": " + what + ". Documented exception: " + exception);
         }
     }
 
@@ -44,10 +44,12 @@ final class Faults {
      */
     Finding finding(boolean shown, String text) {
         if (brokenCount > 0) {
-            return new Finding(check, Verdict.BROKEN, Text.count(brokenCount, "fault") + " in " + text, broken, first);
+            return new Finding(
+                    check, Verdict.BROKEN, Text.count(brokenCount, "violation") + "; " + text, broken, first);
         }
         if (excusedCount > 0) {
-            return new Finding(check, Verdict.EXCEPTION, excusedCount + " × in " + text, excused, 0);
+            return new Finding(
+                    check, Verdict.EXCEPTION, Text.count(excusedCount, "exception") + "; " + text, excused, 0);
         }
         return new Finding(check, shown ? Verdict.HELD : Verdict.UNKNOWN, text, List.of(), 0);
     }

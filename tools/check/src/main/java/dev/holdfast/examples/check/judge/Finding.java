@@ -14,12 +14,12 @@ public record Finding(Check check, Verdict verdict, String text, List<String> de
     /** From the best to the worst. */
     public enum Verdict {
         /** What is promised was seen. */
-        HELD("held"),
+        HELD("passed"),
         /** It was broken where the guarantees say that it can be. */
-        EXCEPTION("held, with an exception that the guarantees name"),
+        EXCEPTION("passed, with a documented exception"),
         /** Nothing in the history shows it. */
-        UNKNOWN("cannot tell"),
-        BROKEN("broken");
+        UNKNOWN("inconclusive"),
+        BROKEN("failed");
 
         private final String text;
 

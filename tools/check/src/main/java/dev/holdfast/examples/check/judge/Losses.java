@@ -34,13 +34,13 @@ final class Losses {
                     latest =
                             Math.max(latest, told - Math.max(Math.min(taken, told), evidence.stoppedUntil(hold, told)));
                 } else if (hold.outcome.equals("RELEASED")) {
-                    faults.broken(hold.left, hold + " had lost " + hold.lock + ", and was never told");
+                    faults.broken(hold.left, hold + " had lost " + hold.lock + ", and was never notified");
                 }
             }
         }
         String delay = latest == 0
-                ? ", each told before somebody else had it, or as soon as its process went on"
-                : ", told at the latest " + Text.seconds(latest) + " after somebody else had it";
-        return faults.finding(losses > 0, losses > 0 ? Text.count(losses, "lost lock") + delay : "nobody lost a lock");
+                ? ", each reported before the next holder acquired the lock, or as soon as the process resumed"
+                : ", reported at most " + Text.seconds(latest) + " after the next holder acquired the lock";
+        return faults.finding(losses > 0, losses > 0 ? Text.count(losses, "lost lease") + delay : "no lease was lost");
     }
 }

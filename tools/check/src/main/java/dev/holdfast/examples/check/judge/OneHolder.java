@@ -32,9 +32,8 @@ final class OneHolder {
         return faults.finding(
                 changes > 0,
                 changes > 0
-                        ? Text.count(holds, "hold") + ", which changed between clients " + Text.number(changes)
-                                + " times"
-                        : "no lock went from one client to another");
+                        ? Text.count(holds, "acquisition") + ", " + Text.count(changes, "handoff") + " between clients"
+                        : "no lock was handed off between clients");
     }
 
     private static Optional<String> excuse(Evidence evidence, Overlap overlap) {
@@ -45,7 +44,7 @@ final class OneHolder {
         }
         return isNearTtl(evidence, overlap.first(), overlap.from())
                         || isNearTtl(evidence, overlap.second(), overlap.from())
-                ? Optional.of("a pause or outage near the length of the lease")
+                ? Optional.of("a pause or outage close to the lease TTL")
                 : Optional.empty();
     }
 

@@ -34,9 +34,7 @@ final class Tokens {
                     String what = hold.lock + " went to " + hold + " after " + largest;
                     if (evidence.wasSetBackBefore(hold.from) && evidence.mayBeForgotten(largest.answered)) {
                         faults.excused(
-                                hold.from,
-                                what,
-                                "a failover to a replica that lagged, with a clock behind the last grant");
+                                hold.from, what, "a failover to a lagging replica, with a clock behind the last grant");
                     } else {
                         faults.broken(hold.from, what);
                     }
@@ -45,6 +43,8 @@ final class Tokens {
         }
         return faults.finding(
                 compared > 0,
-                compared > 0 ? Text.count(compared, "hold") + " after another" : "no lock was held twice");
+                compared > 0
+                        ? Text.count(compared, "token") + " compared with earlier ones"
+                        : "no lock was acquired twice");
     }
 }

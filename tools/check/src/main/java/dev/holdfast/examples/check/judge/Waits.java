@@ -50,6 +50,6 @@ final class Waits {
                 !requests.isEmpty() && open == 0,
                 open == 0
                         ? asked + ", the longest took " + Text.seconds(longest)
-                        : asked + ", " + open + " of them still open when the run ended, too soon after a fault");
+                        : asked + ", " + open + " of them still pending when the run ended, too soon after a fault");
     }
 }

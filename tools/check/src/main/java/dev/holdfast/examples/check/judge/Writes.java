@@ -35,7 +35,7 @@ final class Writes {
         return faults.finding(
                 refused > 0,
                 refused > 0
-                        ? Text.count(taken, "write") + " taken, " + Text.number(refused) + " late ones refused"
-                        : Text.count(taken, "write") + ", none of which came late");
+                        ? Text.count(taken, "write") + " accepted, " + Text.count(refused, "stale write") + " rejected"
+                        : Text.count(taken, "write") + ", none of them stale");
     }
 }

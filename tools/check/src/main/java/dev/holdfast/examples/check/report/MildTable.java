@@ -60,9 +60,9 @@ record MildTable(Comparison mild) {
                 <ul>%s</ul>
                 <p class="key">A critical section lasts from the return of <code>acquire()</code> to the release, whatever
                 <code>isHeld()</code> says. Both locks have the default TTL, and ran in the same JVMs. The plain lock is polled, and has
-                no queue. A holder stays inside during its fault, so others wait that long.
-                A waiter is starved after 4 s in which others work, not counting pauses and outages.</p>
-                <details><summary>The faults of this phase</summary><ul>%s</ul></details>
+                no queue. A holder keeps the lock during its fault, so others wait that long.
+                A waiter counts as starved after 4 s in which others make progress, not counting pauses and outages.</p>
+                <details><summary>Faults in this phase</summary><ul>%s</ul></details>
                 </section>
                 """.formatted(
                         mild.verdict().name().toLowerCase(Locale.ROOT),
@@ -78,7 +78,7 @@ record MildTable(Comparison mild) {
         return switch (mild.verdict()) {
             case HELD, EXCEPTION -> "Holdfast survived what a plain lock survives.";
             case BROKEN -> "Holdfast did not survive faults that it has to survive.";
-            case UNKNOWN -> "Cannot tell: no two clients got a lock, or the plain lock failed too.";
+            case UNKNOWN -> "Inconclusive: fewer than two clients acquired a lock, or the plain lock failed too.";
         };
     }
 
@@ -86,7 +86,7 @@ record MildTable(Comparison mild) {
         return Stream.concat(
                 mild.disturbances().stream()
                         .map(each -> String.format(Locale.ROOT, "%6.1f s  %s", each.from() / 1e6, each.text())),
-                mild.omitted().stream().map(each -> "not tried: " + each.name() + ", because " + each.text()));
+                mild.omitted().stream().map(each -> "skipped: " + each.name() + ", because " + each.text()));
     }
 
     private static String items(Stream<String> lines) {

@@ -120,7 +120,7 @@ public final class Page {
                                 i + 1))
                 .collect(Collectors.joining());
         String lanes = judgement.lanes().stream().map(Page::lane).collect(Collectors.joining());
-        return "<h3>broken, by the numbers below</h3><div class=\"marks\">" + marks + "</div>" + lanes
+        return "<h3>faults, numbered as below</h3><div class=\"marks\">" + marks + "</div>" + lanes
                 + "<div class=\"axis\"><span>0 s</span><span>" + Text.seconds(history.end() / 2) + "</span><span>"
                 + Text.seconds(history.end()) + "</span></div>";
     }
@@ -134,7 +134,7 @@ public final class Page {
                 .collect(Collectors.joining());
         return """
                 <h3>lock %s</h3>
-                <svg viewBox="0 0 %d 1" preserveAspectRatio="none" role="img" aria-label="when somebody held lock %s">%s</svg>
+                <svg viewBox="0 0 %d 1" preserveAspectRatio="none" role="img" aria-label="when lock %s was held">%s</svg>
                 """.formatted(escape(lane.lock()), shares.length, escape(lane.lock()), bars);
     }
 
@@ -156,13 +156,14 @@ public final class Page {
     }
 
     private static String omitted(Event event) {
-        return "<li class=\"omitted\">not tried: %s, because %s</li>"
+        return "<li class=\"omitted\">skipped: %s, because %s</li>"
                 .formatted(escape(event.name()), escape(event.text()));
     }
 
     private String twins() {
         if (judgement.twins().isEmpty()) {
-            return "<tr><td colspan=\"3\">None took part in this run, so nothing shows that the checks would notice a fault.</td></tr>";
+            return "<tr><td colspan=\"3\">None ran, so this run does not show that the checks can detect a "
+                    + "bug.</td></tr>";
         }
         return judgement.twins().stream()
                 .map(twin -> "<tr><th scope=\"row\">%s</th><td>%s</td><td class=\"%s\">%s</td></tr>"
@@ -189,7 +190,7 @@ public final class Page {
         String facts = history.facts().entrySet().stream()
                 .map(fact -> "<dt>%s</dt><dd>%s</dd>".formatted(escape(fact.getKey()), escape(fact.getValue())))
                 .collect(Collectors.joining());
-        return "<p>It says something about these guarantees: %s.</p><p>It says nothing about other set-ups of Redis, nor about: %s.</p><dl>%s</dl>"
+        return "<p>Guarantees covered: %s.</p><p>Not covered: other Redis topologies, and %s.</p><dl>%s</dl>"
                 .formatted(escape(seen), escape(String.join(", ", SILENT)), facts);
     }
 }

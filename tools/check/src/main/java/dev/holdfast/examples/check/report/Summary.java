@@ -20,9 +20,8 @@ public final class Summary {
                 "%s, %d client JVMs, %d s, seed %d%n",
                 settings.setUp().text(), settings.clients(), settings.seconds(), settings.seed());
         if (settings.setUp() == SetUp.GIVEN) {
-            out.println(
-                    "on your server: locks and counters whose names begin with check-, removed in the end; nothing else there is "
-                            + "read or changed, and only the clients started here are disturbed");
+            out.println("on your server: uses locks and counters whose names start with check-, and deletes them "
+                    + "afterwards; no other data is read or changed, and faults affect only the clients started here");
         }
         out.flush();
     }
@@ -37,22 +36,22 @@ public final class Summary {
         });
         out.println("Severe faults, short leases:");
         judgement.disturbances().forEach(each -> out.printf("  %6.1f s  %s%n", each.from() / 1e6, each.text()));
-        history.of(What.OMITS).forEach(each -> out.printf("  not tried: %s, because %s%n", each.name(), each.text()));
+        history.of(What.OMITS).forEach(each -> out.printf("  skipped: %s, because %s%n", each.name(), each.text()));
         out.println();
         judgement.findings().forEach(finding -> finding(out, finding));
         if (!judgement.twins().isEmpty()) {
             out.println();
-            out.println("The same checks, on locks and counters that are broken on purpose:");
+            out.println("The same checks on deliberately broken locks and counters:");
             judgement
                     .twins()
                     .forEach(twin -> out.printf(
-                            "  %-22s %s (%s)%n",
+                            "  %-24s %s (%s)%n",
                             Words.found(twin),
                             twin.check().mistake(),
                             twin.check().twin()));
         }
         out.println();
-        out.println("Longest time without a holder although somebody waited: " + Words.gap(judgement));
+        out.println("Longest time a lock had waiters but no holder: " + Words.gap(judgement));
         out.println(Words.verdict(history, judgement));
         out.println("report: " + page);
         out.flush();

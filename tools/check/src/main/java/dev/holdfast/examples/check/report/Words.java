@@ -16,13 +16,14 @@ final class Words {
     static String verdict(History history, Judgement judgement) {
         boolean given = SetUp.valueOf(history.fact("set-up")) == SetUp.GIVEN;
         return switch (judgement.verdict()) {
-            case HELD -> "Everything that was checked held.";
-            case EXCEPTION -> "Everything that was checked held, with exceptions that the guarantees name.";
-            case UNKNOWN -> "Nothing was seen to break, but not every check could tell.";
+            case HELD -> "All checks passed.";
+            case EXCEPTION -> "All checks passed, with documented exceptions.";
+            case UNKNOWN -> "No violation was found, but some checks were inconclusive.";
             case BROKEN ->
                 given
-                        ? "A promise was broken, unless your server failed over, restarted or evicted keys meanwhile."
-                        : "A promise was broken.";
+                        ? "A guarantee was violated, unless your server failed over, restarted or evicted keys during "
+                                + "the run."
+                        : "A guarantee was violated.";
         };
     }
 
@@ -46,7 +47,9 @@ final class Words {
     }
 
     static String found(Finding twin) {
-        return twin.verdict() == Verdict.BROKEN ? "found after " + Text.seconds(twin.at()) : "not found in this run";
+        return twin.verdict() == Verdict.BROKEN
+                ? "detected after " + Text.seconds(twin.at())
+                : "not detected in this run";
     }
 
     static String gap(Judgement judgement) {
@@ -54,11 +57,11 @@ final class Words {
             return "none";
         }
         Gap gap = judgement.gaps().get(0);
-        return "%s, from %s on, for lock %s: %s"
+        return "%s, starting at %s, for lock %s: %s"
                 .formatted(
                         Text.seconds(gap.length()),
                         Text.seconds(gap.from()),
                         gap.lock(),
-                        gap.cause().map(cause -> cause.text()).orElse("nothing was broken at that time"));
+                        gap.cause().map(cause -> cause.text()).orElse("no fault was active"));
     }
 }

@@ -46,11 +46,11 @@ final class Breaker {
         history.add(Run.WHO, What.BREAKS, fault.toString(), number, fault.text());
         String done = switch (fault) {
             case KILL ->
-                "client %d was killed while it held locks; client %d came in its place"
+                "client %d was killed while it held locks; client %d replaced it"
                         .formatted(victim.number(), crew.replace(victim).number());
             case PAUSE -> {
                 crew.pause(victim, step.lasts());
-                yield "client %d stood still for %d ms while it held locks, and then wrote"
+                yield "client %d was paused for %d ms while it held locks, and then wrote"
                         .formatted(victim.number(), step.lasts());
             }
             case CUT -> {
@@ -61,7 +61,7 @@ final class Breaker {
                 victim.cables().forEach(cable -> cable.silence(true));
                 TimeUnit.MILLISECONDS.sleep(step.lasts());
                 victim.cables().forEach(cable -> cable.silence(false));
-                yield "client %d was cut off for %d ms".formatted(victim.number(), step.lasts());
+                yield "client %d was partitioned for %d ms".formatted(victim.number(), step.lasts());
             }
             case SLOW -> throw new IllegalArgumentException("a fault of the mild phase only");
             case CRASH -> fail(step, true);
@@ -78,20 +78,19 @@ final class Breaker {
         if (next.isEmpty() || !killed) TimeUnit.MILLISECONDS.sleep(step.lasts());
         servers.recover(server, killed);
         String which = switch (setUp) {
-            case QUORUM -> "the member " + server.port();
+            case QUORUM -> "quorum member " + server.port();
             case SENTINEL -> "the primary " + server.port();
             case CLUSTER -> "the primary " + server.port() + " of one shard";
             default -> "the server";
         };
-        String what = which + (killed ? " was killed, " : " stood still");
+        String what = which + (killed ? " was killed, " : " was paused");
         if (next.isPresent()) {
-            String end = killed ? "came back as its replica" : "went on as if nothing had happened";
+            String end = killed ? "rejoined as its replica" : "resumed, unaware of the failover";
             return what + (killed ? "" : ", ") + next.get().port() + " took over, and the old one " + end;
         }
         if (!killed) return what + " for " + step.lasts() + " ms";
-        String kept =
-                setUp == SetUp.QUORUM ? " empty after %d ms" : " after %d ms with what it had written to its file";
-        return what + "and started again" + kept.formatted(step.lasts());
+        String kept = setUp == SetUp.QUORUM ? " empty after %d ms" : " after %d ms from its AOF";
+        return what + "and restarted" + kept.formatted(step.lasts());
     }
 
     /** A few leases forward, or up to an hour back. */
@@ -101,11 +100,11 @@ final class Breaker {
 
     private String set(Duration jump) {
         if (clock == null) {
-            throw new IllegalStateException("the clock of the servers cannot be set");
+            throw new IllegalStateException("the server clock cannot be set");
         }
         ahead = ahead.plus(jump);
         clock.set(ahead);
-        return "the clock of the servers was set %s by %d s"
+        return "the server clock was set %s by %d s"
                 .formatted(jump.isNegative() ? "back" : "forward", jump.abs().toSeconds());
     }
 }

@@ -48,7 +48,7 @@ record MildBreaker(Crew crew, Recorder history) {
                 victim.cables().forEach(cable -> cable.silence(true));
                 TimeUnit.MILLISECONDS.sleep(step.lasts());
                 victim.cables().forEach(cable -> cable.silence(false));
-                yield " was cut off for " + step.lasts() + " ms";
+                yield " was partitioned for " + step.lasts() + " ms";
             }
             case CUT -> {
                 for (Cable cable : victim.cables()) cable.cut();

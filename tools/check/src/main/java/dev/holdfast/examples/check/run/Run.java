@@ -90,12 +90,12 @@ public final class Run implements AutoCloseable {
     /** A clock that can be set, if that is to be tried and can be. */
     private @Nullable ServerClock clock() {
         if (settings.setUp() == SetUp.QUORUM) {
-            omit(Fault.CLOCK, "the guarantees of a quorum need clocks that run steadily");
+            omit(Fault.CLOCK, "a quorum's guarantees assume that clocks do not jump");
         }
         if (settings.setUp() == SetUp.CLUSTER) {
             omit(
                     Fault.CLOCK,
-                    "after its clock was set back, a cluster lets no replica take over until it has caught up");
+                    "Redis Cluster does not fail over after its clock is set back, until the clock has caught up");
         }
         try {
             return faults.contains(Fault.CLOCK) ? ServerClock.create() : null;
@@ -123,7 +123,7 @@ public final class Run implements AutoCloseable {
 
     private void leaveConnectionsAloneIfNeeded() {
         if (keeper.isCluster() || !servers.uris().stream().allMatch(Cable::canReach)) {
-            String why = "only the connections to a single server without TLS can be led through a proxy";
+            String why = "only connections to a single server without TLS can be proxied";
             omit(Fault.CUT, why);
             omit(Fault.PARTITION, why);
             omit(Fault.SLOW, why);
@@ -145,7 +145,7 @@ public final class Run implements AutoCloseable {
         fact("clients", Integer.toString(settings.clients()));
         fact("threads", Integer.toString(settings.threads()));
         fact("command", settings.command());
-        fact("holdfast", Objects.requireNonNullElse(version, "from its sources"));
+        fact("holdfast", Objects.requireNonNullElse(version, "built from source"));
         fact("redis", keeper.version());
         fact("java", System.getProperty("java.version"));
         fact("system", System.getProperty("os.name") + ' ' + System.getProperty("os.arch"));
