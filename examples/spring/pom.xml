@@ -55,6 +55,12 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <!-- Without a binding, SLF4J prints a warning in each JVM. -->
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-nop</artifactId>
+      <scope>runtime</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -186,7 +186,7 @@ public final class Page implements AutoCloseable {
     public void buttons(String path, Buttons buttons) {
         web.add(path, "POST", exchange -> {
             if (!isOfThisPage(exchange)) {
-                String only = "only the page's own buttons, when it was opened by its address or as localhost";
+                String only = "allowed only from the live page, opened by IP address or as localhost";
                 Web.answer(exchange, 403, only);
                 return;
             }

@@ -46,7 +46,7 @@ public final class Demo {
         try {
             return Charset.forName(name);
         } catch (IllegalArgumentException unknown) {
-            throw new TypeConversionException("'" + name + "' is not known; try windows-1252, or UTF-8");
+            throw new TypeConversionException("'" + name + "' is unknown; try windows-1252 or UTF-8");
         }
     }
 

@@ -26,24 +26,24 @@ import picocli.CommandLine.Option;
 /** The order demo, which {@code ./demo} runs without another command. */
 @Command(
         name = "./demo",
-        header = {"Many JVMs process one stream of orders through Redis, and everything is checked afterwards.", ""},
+        header = {"Processes one stream of orders in several JVMs that share Redis, then checks the results.", ""},
         description = {
-            "Each order is booked to its account in a ledger outside Redis, under the account's lock; every write carries "
-                    + "the lock's fencing token, and the ledger refuses an older one. Stock and totals are counters. "
-                    + "A page shows who holds and who waits for what while it runs, and has buttons to kill, pause and resume "
-                    + "each worker.",
+            "Each order is booked to its account in a SQL ledger, under the account's lock. Every write "
+                    + "carries the lock's fencing token, and the ledger rejects stale tokens. Stock and totals are "
+                    + "atomic counters. During the run, a live page shows lock holders and waiters, and has "
+                    + "buttons to kill, pause and resume each worker.",
             "",
-            "Prometheus finds the coordinator and all workers by /targets of the page (http_sd_configs); each serves its "
-                    + "meters at /metrics, the workers on ports of their own on 127.0.0.1.",
+            "Every JVM serves Prometheus metrics at /metrics, the workers on random ports of 127.0.0.1. "
+                    + "The live page lists them at /targets, for http_sd_configs.",
             "",
-            "Leases last 2 s and are renewed. If all orders are processed before the time is up, they start again with "
-                    + "fresh ids and new stock.",
+            "Leases last 2 s and are renewed automatically. If the orders run out early, they restart "
+                    + "with new IDs and new stock. See docs/demo.md.",
             ""
         },
         exitCodeList = {
-            "0:every check passed",
+            "0:all checks passed",
             "1:a check failed",
-            "2:there was no run: bad option, port taken, Redis unreachable, orders unreadable"
+            "2:could not start: invalid option, port in use, Redis unreachable, orders unreadable"
         },
         footer = {
             "",
@@ -52,8 +52,9 @@ import picocli.CommandLine.Option;
             "  ./demo --sentinel --kill-node",
             "  ./demo --cluster --kill-node --seconds 40",
             "  ./demo --workers 5 --seconds 60 --redis redis://localhost",
-            "  ./demo check               (the guarantees, under faults; see ./demo check --help)",
-            "  ./demo bench --quick       (what it costs, beside other libraries; see ./demo bench --help)"
+            "  ./demo spring              (three Spring Boot instances; see ./demo spring --help)",
+            "  ./demo check               (fault injection; see ./demo check --help)",
+            "  ./demo bench --quick       (benchmarks against other libraries; see ./demo bench --help)"
         })
 final class OrderDemo extends DemoCommand {
 
@@ -66,18 +67,21 @@ final class OrderDemo extends DemoCommand {
 
     @Option(
             names = "--sentinel",
-            description = "start a primary with 2 replicas and 3 Sentinels, in place of a single server")
+            description = "start a primary with 2 replicas and 3 Sentinels instead of a single server")
     boolean sentinel;
 
     @Option(
             names = "--cluster",
-            description = "start a Redis Cluster of 3 primaries with a replica each, in place of a single server")
+            description = "start a Redis Cluster of 3 primaries with one replica each instead of a single server")
     boolean cluster;
 
     @Option(names = "--workers", paramLabel = "N", description = "worker JVMs, 1 to 32 (default: ${DEFAULT-VALUE})")
     int workers = 3;
 
-    @Option(names = "--threads", paramLabel = "N", description = "threads of each, 1 to 64 (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--threads",
+            paramLabel = "N",
+            description = "threads per worker, 1 to 64 (default: ${DEFAULT-VALUE})")
     int threads = 4;
 
     @Option(
@@ -90,8 +94,8 @@ final class OrderDemo extends DemoCommand {
             names = "--orders",
             paramLabel = "FILE",
             description = {
-                "CSV as spreadsheets save it, plain or gzipped, with the columns order,account,item,quantity,cents; "
-                        + "rows that are no orders are reported and skipped",
+                "CSV file, plain or gzipped, with the columns order,account,item,quantity,cents; invalid "
+                        + "rows are reported and skipped",
                 "(default: a sample of 50 000 orders)"
             })
     @Nullable
@@ -100,15 +104,15 @@ final class OrderDemo extends DemoCommand {
     @Option(
             names = "--encoding",
             paramLabel = "NAME",
-            description =
-                    "of the orders file, such as windows-1252 (default: detected from its first bytes, else UTF-8)")
+            description = "character set of the orders file, such as windows-1252 (default: detected from its first "
+                    + "bytes, otherwise UTF-8)")
     @Nullable
     Charset encoding;
 
     @Option(
             names = "--stock",
             paramLabel = "N",
-            description = "pieces of each item on sale, 1 to 1000000000 (default: ${DEFAULT-VALUE})")
+            description = "initial stock per item, 1 to 1000000000 (default: ${DEFAULT-VALUE})")
     long stock = 200;
 
     @Option(names = "--kill", description = "kill a worker (SIGKILL) while it holds a lock")
@@ -116,35 +120,34 @@ final class OrderDemo extends DemoCommand {
 
     @Option(
             names = "--pause",
-            description = "stop a worker (SIGSTOP) past its lease while it holds a lock, then let it go on")
+            description = "pause a lock holder (SIGSTOP) until its lease has expired, then resume it")
     boolean pause;
 
     @Option(
             names = "--kill-node",
             description = {
-                "with --sentinel or --cluster: kill the primary of the busiest lock (SIGKILL), and show how long nobody got a "
-                        + "lock of it",
-                "(what a primary acknowledges just before it dies may be missing in its replica; the checks then allow for the "
-                        + "second before: a lock granted twice, counters that differ by what was counted in it. The ledger is "
-                        + "fenced and has to be exact all the same)"
+                "with --sentinel or --cluster: kill the primary of the busiest lock (SIGKILL), and report "
+                        + "how long its locks were unavailable",
+                "(replication is asynchronous, so the checks tolerate lost grants and counter updates from "
+                        + "the last second before the kill; the ledger is fenced and must still be exact)"
             })
     boolean killNode;
 
     @Option(
             names = "--port",
             paramLabel = "N",
-            description = "of the live page, 0 for any free one (default: ${DEFAULT-VALUE})")
+            description = "port of the live page, 0 for any free port (default: ${DEFAULT-VALUE})")
     int port = 8080;
 
     @Option(
             names = "--host",
             paramLabel = "ADDRESS",
-            description =
-                    "where the live page listens: 0.0.0.0 in a container; who can open it can also kill and pause the workers "
-                            + "(default: ${DEFAULT-VALUE})")
+            description = "bind address of the live page, 0.0.0.0 in a container; anyone who can open the page can "
+                    + "kill and pause the workers "
+                    + "(default: ${DEFAULT-VALUE})")
     String host = "127.0.0.1";
 
-    @Option(names = "--no-page", description = "no live page, and no /metrics and /targets beside it")
+    @Option(names = "--no-page", description = "disable the live page, including its /metrics and /targets")
     boolean noPage;
 
     @Override
@@ -160,12 +163,12 @@ final class OrderDemo extends DemoCommand {
 
     private int run(Settings settings, @Nullable Page page) throws DemoException, InterruptedException {
         Report report = new Report(out());
-        report.problems(settings.orders());
+        report.problems(settings.orders(), orders == null);
         try (Run run = Run.prepare(settings)) {
             if (page != null) run.expose(page);
             report.intro(settings, run.servers(), page == null ? null : page.url());
             LiveState last = watch(run, page);
-            report.result(last);
+            report.result(last, page != null);
             return last.passed() ? 0 : 1;
         }
     }
@@ -189,7 +192,7 @@ final class OrderDemo extends DemoCommand {
             String reason = String.valueOf(failure.getMessage());
             throw new DemoException(
                     reason.contains("in use")
-                            ? "port " + port + " is taken; choose another with --port, or --no-page"
+                            ? "port " + port + " is in use; choose another with --port, or use --no-page"
                             : "--host must be an address of this machine, or 0.0.0.0, not " + host + ": " + reason,
                     failure);
         }
@@ -214,7 +217,7 @@ final class OrderDemo extends DemoCommand {
         checkServers();
         int needed = kill && pause ? 3 : kill || pause ? 2 : 1;
         if (workers < needed) {
-            throw refusal("--kill and --pause need others to take over: --workers must be at least " + needed);
+            throw refusal("--kill and --pause need another worker to take over: --workers must be at least " + needed);
         }
     }
 
@@ -226,14 +229,16 @@ final class OrderDemo extends DemoCommand {
 
     private void checkServers() {
         if (sentinel && cluster) {
-            throw refusal("--sentinel and --cluster exclude each other");
+            throw refusal("--sentinel and --cluster are mutually exclusive");
         }
         if (redis != null && (sentinel || cluster)) {
-            throw refusal("--sentinel and --cluster start servers, and --redis names some that run already");
+            throw refusal("--sentinel and --cluster start their own servers and cannot be combined with --redis");
         }
         if (killNode && !sentinel && !cluster) {
-            throw refusal("--kill-node needs --sentinel or --cluster: nobody takes over from "
-                    + (redis == null ? "a single server" : "a server that is not the demo's own"));
+            throw refusal("--kill-node needs --sentinel or --cluster: "
+                    + (redis == null
+                            ? "a single server has no failover"
+                            : "the demo only kills servers that it started"));
         }
     }
 }

@@ -4,6 +4,7 @@ import static dev.holdfast.examples.common.Text.millis;
 import static dev.holdfast.examples.common.Text.number;
 
 import dev.holdfast.examples.common.Servers;
+import dev.holdfast.examples.common.Text;
 import dev.holdfast.examples.common.Workshop;
 import dev.holdfast.examples.demo.orders.Orders;
 import dev.holdfast.examples.demo.run.LiveState;
@@ -24,15 +25,16 @@ final class Report {
         this.out = out;
     }
 
-    /** Prints the rows of the file that were skipped. */
-    void problems(Orders orders) {
+    /** Prints the rows that were skipped. Those of the built-in {@code sample} are invalid on purpose. */
+    void problems(Orders orders, boolean sample) {
         List<String> problems = orders.problems();
         if (!problems.isEmpty()) {
-            out.println(orders.source() + ": " + number(problems.size()) + " rows are no orders, and are skipped");
+            out.println(orders.source() + ": skipping " + Text.count(problems.size(), "invalid row")
+                    + (sample ? ", planted on purpose to show input validation" : ""));
         }
         problems.stream().limit(SHOWN_PROBLEMS).forEach(problem -> out.println("  " + problem));
         if (problems.size() > SHOWN_PROBLEMS) {
-            out.println("  and so on");
+            out.println("  and " + number(problems.size() - SHOWN_PROBLEMS) + " more");
         }
         out.flush();
     }
@@ -40,14 +42,14 @@ final class Report {
     /** Prints what is about to run. */
     void intro(Settings settings, Servers servers, @Nullable String page) {
         out.printf(
-                "%s: %s orders, %s accounts, %s items with %s pieces of each%n",
+                "%s: %s orders, %s accounts, %s items with a stock of %s each%n",
                 settings.orders().source(),
                 number(settings.orders().orders().size()),
                 number(settings.orders().accounts().size()),
                 number(settings.orders().items().size()),
                 number(settings.stock()));
         out.printf(
-                "%d workers of %d threads for %d s, leases of %d ms, %s at %s%n",
+                "%d workers with %d threads each for %d s, lease %d ms, %s at %s%n",
                 settings.workers(),
                 settings.threads(),
                 settings.seconds(),
@@ -56,14 +58,14 @@ final class Report {
                 Workshop.hidden(servers.uri()));
         servers.layout().forEach(line -> out.println("  " + line));
         if (page != null) {
-            out.println("live page: " + page);
-            out.println("for Prometheus: " + page + "targets");
+            out.println("live page: " + page + " (until the run ends; --seconds 300 gives you more time)");
+            out.println("Prometheus targets: " + page + "targets");
         }
         out.flush();
     }
 
-    /** @param last the state after the run, with the verdict */
-    void result(LiveState last) {
+    /** Prints the state after the run, with the verdict. */
+    void result(LiveState last, boolean hadPage) {
         out.println();
         table(last);
         out.println();
@@ -73,20 +75,21 @@ final class Report {
         out.println();
         last.verdict().forEach(finding -> finding.print(out));
         out.println();
+        if (hadPage) out.println("The live page stops now; an open tab keeps showing the result.");
         out.println(last.passed() ? "All checks passed." : "A check failed.");
         out.flush();
     }
 
     private void table(LiveState last) {
-        out.printf(ROW, "", "", "", "lock wait", "in ms", "", "handed on", "granted by", "", "refused");
-        out.printf(ROW, "worker", "operations", "holds", "p50", "p99", "max", "locally", "message", "losses", "writes");
+        out.printf(ROW, "", "", "locks", "wait p50", "wait p99", "wait max", "local", "pub/sub", "leases", "stale");
+        out.printf(ROW, "worker", "orders", "acquired", "(ms)", "(ms)", "(ms)", "handoffs", "grants", "lost", "writes");
         for (LiveState.Worker worker : last.workers()) {
             row(worker.worker() + (worker.state().equals("killed") ? " (killed)" : ""), worker.totals());
         }
         LiveState.Totals totals = last.totals();
         row("all", totals);
         out.printf(
-                "  %s accepted, %s rejected for want of stock, %s duplicates%n",
+                "  %s accepted, %s rejected (out of stock), %s duplicates%n",
                 number(totals.accepted()), number(totals.rejected()), number(totals.duplicates()));
     }
 

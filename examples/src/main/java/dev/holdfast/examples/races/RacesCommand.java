@@ -20,17 +20,18 @@ import picocli.CommandLine.Parameters;
 /** {@code ./demo races}: runs each race with naive code, which loses it, and with its remedy. */
 @Command(
         name = "races",
-        header = {"The race gallery: code that loses a race, and the remedy, side by side.", ""},
+        header = {"Runs race conditions, each with naive code and with its fix, and compares the results.", ""},
         description = {
-            "Each race runs with real concurrency: several JVMs with several threads share one Redis, one database, one file. "
-                    + "The naive code runs first, then the remedy. A judge then counts the lost and wrong outcomes in the "
-                    + "final state. Naive code that does not lose runs again with more pressure, and the table says so.",
+            "Each race runs with real concurrency: several multi-threaded JVMs share Redis, a database "
+                    + "and a file. The naive code runs first, then the fix, and the lost or wrong results of each "
+                    + "are counted. If the naive code shows no error, it is rerun under more load, and the table "
+                    + "says so.",
             ""
         },
         exitCodeList = {
-            "0:every remedy held: not one outcome was wrong",
-            "1:a remedy did not hold, or a run failed",
-            "2:there was no run: bad option, unknown race, Redis unreachable"
+            "0:all fixes passed: no result was lost or wrong",
+            "1:a fix or a run failed",
+            "2:could not start: invalid option, unknown race, Redis unreachable"
         },
         footer = {
             "",
@@ -55,7 +56,10 @@ public final class RacesCommand extends DemoCommand {
     @Option(names = "--workers", paramLabel = "N", description = "worker JVMs, 2 to 16 (default: ${DEFAULT-VALUE})")
     int workers = 3;
 
-    @Option(names = "--threads", paramLabel = "N", description = "threads of each, 1 to 64 (default: ${DEFAULT-VALUE})")
+    @Option(
+            names = "--threads",
+            paramLabel = "N",
+            description = "threads per worker, 1 to 64 (default: ${DEFAULT-VALUE})")
     int threads = 4;
 
     @Option(
@@ -84,7 +88,7 @@ public final class RacesCommand extends DemoCommand {
     private Set<String> chosen() {
         for (String name : names) {
             if (!Gallery.names().contains(name)) {
-                throw refusal("no race '" + name + "'; there are " + String.join(", ", Gallery.names()));
+                throw refusal("unknown race '" + name + "'; choose from " + String.join(", ", Gallery.names()));
             }
         }
         return names.isEmpty() ? Gallery.names() : new LinkedHashSet<>(names);

@@ -44,7 +44,7 @@ final class Report {
         out.println("  " + card.trouble());
         out.println("  " + card.cure());
         side("naive ", source.keyLine(Code.NAIVE), result.naive());
-        side("remedy", source.keyLine(Code.REMEDY), result.remedy());
+        side("fixed ", source.keyLine(Code.REMEDY), result.remedy());
         if (result.runs() > 1) {
             out.println("  " + pressure(result));
         }
@@ -63,7 +63,7 @@ final class Report {
         return side.failure() != null
                 ? "failed: " + side.failure()
                 : number(side.attempts()) + " attempts, " + (side.wrong() == 0 ? "none" : number(side.wrong()))
-                        + " wrong: " + grouped(side.finding()) + (side.shown() == 0 ? ", which shows nothing" : "");
+                        + " wrong: " + grouped(side.finding()) + (side.shown() == 0 ? " (inconclusive)" : "");
     }
 
     /** Groups the digits of larger numbers, as everywhere else in the output. */
@@ -72,10 +72,10 @@ final class Report {
     }
 
     private static String pressure(Result result) {
-        return (result.lost() ? "The naive code lost" : "The naive code did not lose even")
-                + " in run " + result.runs() + ", with " + result.pressure().threads() + " threads in each JVM"
+        return (result.lost() ? "The race first showed" : "The race did not show even")
+                + " in run " + result.runs() + ", with " + result.pressure().threads() + " threads per JVM"
                 + (result.naive().widened()
-                        ? " and a rest of " + result.pressure().gapMicros() + " microseconds where others may come in"
+                        ? " and a delay of " + result.pressure().gapMicros() + " microseconds in the race window"
                         : "")
                 + ".";
     }
@@ -83,16 +83,16 @@ final class Report {
     /** Prints all results side by side, and whether every remedy held. */
     void table(List<Result> results) {
         out.println();
-        out.printf(ROW, "", "naive", "lost or", "", "remedy", "lost or", "", "");
-        out.printf(ROW, "race", "attempts", "wrong", "per s", "attempts", "wrong", "per s", "factor");
+        out.printf(ROW, "", "naive", "lost or", "", "fixed", "lost or", "", "speed");
+        out.printf(ROW, "race", "attempts", "wrong", "per s", "attempts", "wrong", "per s", "ratio");
         results.forEach(this::row);
         notes(results);
         long held = results.stream().filter(Result::passed).count();
         out.println();
         out.println(
                 held == results.size()
-                        ? "Every remedy held: no outcome was lost or wrong."
-                        : "A remedy did not hold, or a run failed: see above.");
+                        ? "All fixes passed: no result was lost or wrong."
+                        : "A fix or a run failed: see above.");
         out.flush();
     }
 
@@ -116,7 +116,7 @@ final class Report {
         if (side.failure() != null) {
             return "failed";
         }
-        return side.shown() == 0 && side.wrong() == 0 ? "nothing" : number(side.wrong());
+        return side.shown() == 0 && side.wrong() == 0 ? "no data" : number(side.wrong());
     }
 
     /** A dash if one version made no attempt, because there is no factor then. */
@@ -126,8 +126,7 @@ final class Report {
 
     private void notes(List<Result> results) {
         if (results.stream().anyMatch(result -> !result.lost())) {
-            out.println(
-                    "  * the naive code did not lose, though it was run with more pressure again; try --threads or --seconds");
+            out.println("  * the race did not show, even under more load; try more --threads or --seconds");
         }
         results.stream()
                 .filter(result -> result.runs() > 1 && result.lost())

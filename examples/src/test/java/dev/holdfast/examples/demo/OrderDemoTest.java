@@ -77,7 +77,7 @@ final class OrderDemoTest {
             value = {
                 "--seconds=99999999999|is not a whole number, or too large",
                 "--stock=many|is not a whole number, or too large",
-                "--encoding=latin|is not known; try windows-1252, or UTF-8"
+                "--encoding=latin|is unknown; try windows-1252 or UTF-8"
             })
     void refusalsSayWhatWouldBeRight(String option, String why) {
         refusesWithOneLine(option);
@@ -102,11 +102,11 @@ final class OrderDemoTest {
 
     @ParameterizedTest
     @CsvSource({
-        "--sentinel --cluster, exclude each other",
-        "--cluster --redis redis://localhost, names some that run already",
-        "--sentinel --redis redis://localhost, names some that run already",
-        "--kill-node, nobody takes over from a single server",
-        "--kill-node --redis redis://localhost, nobody takes over from a server that is not the demo"
+        "--sentinel --cluster, mutually exclusive",
+        "--cluster --redis redis://localhost, cannot be combined with --redis",
+        "--sentinel --redis redis://localhost, cannot be combined with --redis",
+        "--kill-node, a single server has no failover",
+        "--kill-node --redis redis://localhost, only kills servers that it started"
     })
     void serversThatDoNotGoTogetherAreRefused(String options, String why) {
         refusesWithOneLine(options.split(" "));
@@ -117,7 +117,7 @@ final class OrderDemoTest {
     void takenPortIsToldByItsNumber() throws IOException {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
             refusesWithOneLine("--port", Integer.toString(taken.getLocalPort()));
-            assertThat(err.toString()).contains("port " + taken.getLocalPort() + " is taken");
+            assertThat(err.toString()).contains("port " + taken.getLocalPort() + " is in use");
         }
     }
 

@@ -49,7 +49,7 @@ final class RacesCommandTest {
     @Test
     void unknownRaceIsToldWithTheKnownOnes() {
         refusesWithOneLine("races", "shared-counter", "horses");
-        assertThat(err.toString()).contains("no race 'horses'").contains(String.join(", ", Gallery.names()));
+        assertThat(err.toString()).contains("unknown race 'horses'").contains(String.join(", ", Gallery.names()));
     }
 
     @Test

@@ -43,7 +43,7 @@ final class ReportTest {
     void tableShowsBothSidesAndTheFactor() {
         assertThat(table(result(side(12_345, 678, 12_000.4, null), side(6_000, 0, 6_000, null), 1)))
                 .contains("shared-counter|12 345|678|12 000|6 000|0|6 000|0.50")
-                .endsWith("Every remedy held: no outcome was lost or wrong.")
+                .endsWith("All fixes passed: no result was lost or wrong.")
                 .noneMatch(line -> line.startsWith("*"));
     }
 
@@ -51,29 +51,29 @@ final class ReportTest {
     void naiveCodeThatDidNotLoseIsSaidSo() {
         assertThat(table(result(side(100, 0, 100, null), side(100, 0, 200, null), 3)))
                 .contains("shared-counter *|100|0|100|100|0|200|2.00")
-                .anyMatch(line -> line.startsWith("* the naive code did not lose"))
-                .endsWith("Every remedy held: no outcome was lost or wrong.");
+                .anyMatch(line -> line.startsWith("* the race did not show"))
+                .endsWith("All fixes passed: no result was lost or wrong.");
     }
 
     @Test
     void remedyThatLostIsSaidSo() {
         assertThat(table(result(side(100, 9, 100, null), side(100, 1, 100, null), 1)))
-                .endsWith("A remedy did not hold, or a run failed: see above.");
+                .endsWith("A fix or a run failed: see above.");
     }
 
     @Test
     void remedyThatDidNothingIsSaidSo() {
         Side nothing = new Side(100, 0, 0, "0 items sold", 100, false, null);
         assertThat(table(result(side(100, 9, 100, null), nothing, 1)))
-                .contains("shared-counter|100|9|100|100|nothing|100|1.00")
-                .endsWith("A remedy did not hold, or a run failed: see above.");
+                .contains("shared-counter|100|9|100|100|no data|100|1.00")
+                .endsWith("A fix or a run failed: see above.");
     }
 
     @Test
     void failureIsNoNumber() {
         assertThat(table(result(side(100, 9, 100, null), side(100, 0, 100, "java.io.IOException: cut"), 1)))
                 .contains("shared-counter|100|9|100|100|failed|100|1.00")
-                .endsWith("A remedy did not hold, or a run failed: see above.");
+                .endsWith("A fix or a run failed: see above.");
     }
 
     @Test
@@ -85,14 +85,14 @@ final class ReportTest {
     @Test
     void morePressureIsTold() {
         assertThat(table(result(side(100, 9, 100, null), side(100, 0, 100, null), 2)))
-                .contains("shared-counter: The naive code lost in run 2, with 8 threads in each JVM.");
+                .contains("shared-counter: The race first showed in run 2, with 8 threads per JVM.");
     }
 
     @Test
     void lessonShowsTheSourceThatWasRun() {
         report.lesson(Gallery.race("shared-counter"), result(side(12_345, 678, 1, null), side(6_000, 0, 1, null), 1));
         assertThat(out.toString())
-                .contains("naive   count.set(before + 1);", "remedy  count.increment();")
+                .contains("naive   count.set(before + 1);", "fixed   count.increment();")
                 .contains("12 345 attempts, 678 wrong: so 1 234 are", "6 000 attempts, none wrong: so 1 234 are");
     }
 

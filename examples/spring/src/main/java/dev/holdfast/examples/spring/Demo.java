@@ -22,11 +22,11 @@ final class Demo {
     private static final String HELP = """
         Usage: ./demo spring
 
-        Starts a Redis and three instances of a small Spring Boot application. All three want to pay the same 60
-        orders, may call a payment gateway twice at a time together, and write one report a second. Takes about 20
-        seconds. The application is in examples/spring/.
+        Starts a Redis and three instances of a small Spring Boot application. All three try to pay the same 60
+        orders (@Locked), share a limit of two concurrent calls to a payment gateway (@Permits), and schedule a report
+        that only one of them writes each second (@RunOnce). Takes about 20 seconds. The source is in examples/spring/.
 
-        Exit codes: 0 if nothing was done twice, 1 if something was, 2 for a wrong option.
+        Exit codes: 0 if all checks passed, 1 if a check failed, 2 for an invalid option.
         """;
 
     private Demo() {}
@@ -36,12 +36,12 @@ final class Demo {
         if (args.length == 1) return run();
         boolean help = args[1].equals("--help") || args[1].equals("-h");
         if (help) System.out.print(HELP);
-        else System.err.println("demo: unknown option " + args[1] + "; ./demo spring --help tells more");
+        else System.err.println("demo: unknown option " + args[1] + " (see ./demo spring --help)");
         return help ? 0 : 2;
     }
 
     private static int run() throws IOException, InterruptedException {
-        System.out.println("Starting Redis and " + INSTANCES + " instances of the shop. Each wants to pay all " + ORDERS
+        System.out.println("Starting Redis and " + INSTANCES + " instances of the shop. Each tries to pay all " + ORDERS
                 + " orders.");
         List<ChildJvm> instances = new ArrayList<>();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> instances.forEach(ChildJvm::kill)));
@@ -82,8 +82,8 @@ final class Demo {
         long end = System.nanoTime() + LIMIT.toNanos();
         while (number(redis, "gateway:charges") < ORDERS || sum(redis, "orders paid") < ORDERS) {
             if (!instances.stream().allMatch(ChildJvm::isAlive) || System.nanoTime() - end > 0) {
-                System.err.println("demo: the instances ended or were not ready within " + LIMIT.toMinutes()
-                        + " minutes; what they said stands above");
+                System.err.println("demo: an instance exited, or the orders were not paid within " + LIMIT.toMinutes()
+                        + " minutes; see the output above");
                 return 1;
             }
             Thread.sleep(100);
@@ -103,9 +103,17 @@ final class Demo {
         rows.forEach((name, row) -> System.out.printf("%-10s %12s %16s%n", name, row.get(0), row.get(1)));
         long charges = number(redis, "gateway:charges");
         long peak = peak(redis);
-        System.out.printf(
-                "%n%d orders, charged %d times. At most %d calls of the gateway at once.%n", ORDERS, charges, peak);
-        return charges == ORDERS && peak <= 2 ? 0 : 1;
+        System.out.println();
+        boolean once =
+                check(charges == ORDERS, "each order charged once: " + charges + " charges for " + ORDERS + " orders");
+        boolean limited = check(peak <= 2, "gateway limit of 2 respected: peak concurrency was " + peak);
+        System.out.printf("%n%s%n", once && limited ? "All checks passed." : "A check failed.");
+        return once && limited ? 0 : 1;
+    }
+
+    private static boolean check(boolean passed, String text) {
+        System.out.printf("  %-4s  %s%n", passed ? "ok" : "FAIL", text);
+        return passed;
     }
 
     private static String count(StringRedisTemplate redis, String kind, String instance) {

@@ -36,7 +36,7 @@ public final class OrderFile {
             if (in == null) {
                 throw new IOException("the sample " + SAMPLE + " is missing from the jar");
             }
-            return read("the sample of the demo", in, StandardCharsets.UTF_8);
+            return read("built-in sample", in, StandardCharsets.UTF_8);
         }
     }
 
@@ -55,7 +55,7 @@ public final class OrderFile {
         } catch (NoSuchFileException missing) {
             throw new IOException("orders file " + file + " does not exist", missing);
         } catch (AccessDeniedException denied) {
-            throw new IOException("orders file " + file + " may not be read", denied);
+            throw new IOException("orders file " + file + " is not readable", denied);
         }
     }
 
@@ -65,7 +65,7 @@ public final class OrderFile {
             reading.run();
             return reading.result();
         } catch (EOFException | ZipException cut) {
-            throw new IOException(source + " is not a sound gzip file: " + cut.getMessage(), cut);
+            throw new IOException(source + " is not a valid gzip file: " + cut.getMessage(), cut);
         }
     }
 
@@ -119,7 +119,7 @@ public final class OrderFile {
         Orders result() throws IOException {
             if (orders.isEmpty()) {
                 String why = problems.isEmpty() ? "it has no rows" : problems.get(0);
-                throw new IOException(source + " holds no order: " + why);
+                throw new IOException(source + " contains no valid order: " + why);
             }
             return new Orders(source, orders, problems);
         }

@@ -73,7 +73,7 @@ record OrderRow(int width, List<Integer> positions) {
         }
         if (value.indexOf('\uFFFD') >= 0) {
             throw new MalformedRowException(name + " \"" + shortened(value)
-                    + "\" is in another encoding: save the file as UTF-8, or name its encoding with --encoding");
+                    + "\" is in another encoding: save the file as UTF-8, or set its encoding with --encoding");
         }
         if (value.chars().anyMatch(Character::isISOControl)) {
             throw new MalformedRowException(name + " \"" + shortened(value) + "\" has control characters");

@@ -72,7 +72,7 @@ final class Crew {
     /** Returns when all process orders. */
     void awaitReady() throws InterruptedException, DemoException {
         for (Member member : members) {
-            String problem = member + " does not start";
+            String problem = member + " did not start";
             for (int step = 0; runState.stateOf(member.number).equals("starting"); step++) {
                 if (member.jvm.waitFor(STEP_MILLIS)) throw new DemoException(problem + ": " + member.jvm.exitReport());
                 if (step * STEP_MILLIS > SECONDS_TO_START * 1_000)
@@ -117,10 +117,10 @@ final class Crew {
         for (Member worker : members) {
             if (!worker.jvm.waitFor(2_000)) {
                 worker.jvm.kill();
-                bad.add(worker + " did not end");
+                bad.add(worker + " did not exit");
             } else if (worker.jvm.exitCode() != 0
                     && !runState.stateOf(worker.number).equals("killed")) {
-                bad.add(worker + " ended by itself with " + worker.jvm.exitReport());
+                bad.add(worker + " exited unexpectedly with " + worker.jvm.exitReport());
             }
         }
         if (dealer.unfinished() > 0) bad.add(dealer.unfinished() + " batches of orders were not finished");

@@ -47,21 +47,21 @@ final class NodeKill {
         runState.onGrant(hold -> {
             if (hold.at() - begun > SOONEST && isGrantedByPrimary(hold)) next.complete(hold.at());
         });
-        runState.note("kill", "the primary of account %s is killed".formatted(busiest));
+        runState.note("kill", "killed the primary that holds the lock of account %s".formatted(busiest));
         int promoted = servers.fail(killed, true).orElseThrow().port();
         long over = time.nanos();
         lapse = Lapse.before(begun);
-        String text = "the server on port %d has taken over from the one on %d";
+        String text = "failover: the replica on port %d replaced the primary on port %d";
         runState.note("resume", text.formatted(promoted, killed.port()));
         try {
             long again = next.get(30, TimeUnit.SECONDS);
-            String gap = "for %s ms nobody was granted a lock of it, until %s ms after the takeover was known"
+            String gap = "its locks were unavailable for %s ms, until %s ms after the failover was detected"
                     .formatted(millis(again - begun), millis(Math.max(0, again - over)));
             String done = "port %d with SIGKILL; port %d took over after %s ms"
                     .formatted(killed.port(), promoted, millis(over - begun));
             return new Finding(NAME, true, done, List.of(gap));
         } catch (ExecutionException | TimeoutException none) {
-            return new Finding(NAME, false, "port %d, and no lock was granted any more".formatted(killed.port()));
+            return new Finding(NAME, false, "port %d, and no lock was granted afterwards".formatted(killed.port()));
         }
     }
 

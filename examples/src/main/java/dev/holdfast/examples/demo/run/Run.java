@@ -254,7 +254,7 @@ public final class Run implements AutoCloseable {
     }
 
     private void roundBegins(int round) {
-        runState.note("info", "the orders begin again, round " + round + ": fresh order ids, new stock");
+        runState.note("info", "orders restarted, round " + round + ": new order IDs, new stock");
         stock.deliver();
     }
 

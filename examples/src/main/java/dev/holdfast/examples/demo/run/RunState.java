@@ -97,7 +97,8 @@ final class RunState {
             leaves(worker, leaving);
         } else if (message instanceof Lost lost) {
             count(worker, Tally.LOSS);
-            String text = "worker %d lost account %s: %s".formatted(worker.worker, lost.account(), lost.cause());
+            String text =
+                    "worker %d lost its lease on account %s: %s".formatted(worker.worker, lost.account(), lost.cause());
             event("loss", text, lost.account());
         } else if (message instanceof Trouble trouble) {
             event("trouble", "worker %d: %s".formatted(worker.worker, trouble.text()), null);
@@ -121,7 +122,7 @@ final class RunState {
                 : over(worker, hold, Math.min(leaving.at(), hold.until()), "lost");
         if (outcome != Outcome.REFUSED) return;
         refused.add(over);
-        String text = "late write of worker %d to account %s refused: token %d is older than %d";
+        String text = "stale write by worker %d to account %s rejected: token %d is older than %d";
         long newer = leaving.result().newer();
         event("refused", text.formatted(worker.worker, hold.account(), hold.token(), newer), hold.account());
     }

@@ -78,7 +78,7 @@ final class WorkerFaults implements Page.Buttons {
 
     /** Kills a worker by SIGKILL while it holds a lock. */
     Finding kill() throws IOException, InterruptedException, SQLException {
-        String name = "killed while holding";
+        String name = "lock holder killed";
         if (runState.running() < 2) return leftOut(name);
         Member victim = runningOnes().get(0);
         // Holds take a millisecond, and the orders may run out before one is caught.
@@ -88,7 +88,7 @@ final class WorkerFaults implements Page.Buttons {
         String locks = Text.count(holds(victim).size(), "lock");
         press(victim, "kill", hold, "");
         String text =
-                victim + " held " + locks + ", among them account " + hold.get().account();
+                victim + " held " + locks + ", including account " + hold.get().account();
         return new Finding(name, !victim.jvm().isAlive(), text);
     }
 
@@ -111,7 +111,7 @@ final class WorkerFaults implements Page.Buttons {
      * account. Its late write must be refused, and the loss of its lease must be reported.
      */
     Finding pause() throws IOException, InterruptedException, SQLException {
-        String name = "late write refused";
+        String name = "stale write rejected";
         if (runState.running() < 2) return leftOut(name);
         List<Member> running = runningOnes();
         Member victim = running.get(running.size() - 1);
@@ -119,7 +119,7 @@ final class WorkerFaults implements Page.Buttons {
         Optional<Holding> caught = caught(victim, () -> wanted(victim));
         if (caught.isEmpty()) {
             victim.jvm().send(new Cling(false));
-            return new Finding(name, false, victim + " got no lock that others want");
+            return new Finding(name, false, victim + " never held a contended lock");
         }
         Holding held = caught.get();
         press(victim, "pause", caught, "");
@@ -129,7 +129,7 @@ final class WorkerFaults implements Page.Buttons {
                 && awaits(victim, () -> totals(victim).refused() > 0)
                 && awaits(victim, () -> totals(victim).losses() > 0);
         LiveState.Totals totals = totals(victim);
-        String text = "%s came back with token %d of account %s: %s refused, %s reported"
+        String text = "%s resumed with token %d for account %s: %s rejected, %s reported"
                 .formatted(
                         victim,
                         held.token(),
@@ -140,7 +140,7 @@ final class WorkerFaults implements Page.Buttons {
     }
 
     private static Finding leftOut(String name) {
-        return new Finding(name, true, "left out: by hand, all workers but one were killed or paused before");
+        return new Finding(name, true, "skipped: all workers but one had been killed or paused manually");
     }
 
     private List<Member> runningOnes() {
@@ -179,7 +179,7 @@ final class WorkerFaults implements Page.Buttons {
     }
 
     private String resume(Member worker, String why) throws IOException, InterruptedException {
-        String text = worker + " goes on" + why;
+        String text = worker + " resumed" + why;
         runState.mark(worker.number(), "running", "resume", text, null);
         worker.jvm().send(new Cling(false));
         worker.jvm().resume();
@@ -196,7 +196,7 @@ final class WorkerFaults implements Page.Buttons {
     public Answer press(String button) throws InterruptedException {
         Matcher named = BUTTON.matcher(button);
         if (!named.matches()) return new Answer(false, "no such button");
-        if (!faultLock.tryLock()) return new Answer(false, "another fault is under way; try again when it is over");
+        if (!faultLock.tryLock()) return new Answer(false, "another fault is being injected; try again shortly");
         try {
             int number = Integer.parseInt(named.group(1));
             if (!open) return new Answer(false, "faults are possible only during the run");
@@ -205,10 +205,10 @@ final class WorkerFaults implements Page.Buttons {
             Optional<String> objection = objection(worker, named.group(2));
             if (objection.isPresent()) return new Answer(false, worker + objection.get());
             if (named.group(2).equals("resume")) {
-                byHand.add(resume(worker, ", by hand"));
+                byHand.add(resume(worker, " manually"));
             } else {
                 worker.jvm().stop();
-                byHand.add(press(worker, named.group(2), holds(worker).stream().findFirst(), " by hand,"));
+                byHand.add(press(worker, named.group(2), holds(worker).stream().findFirst(), " manually"));
             }
             return new Answer(true, byHand.get(byHand.size() - 1));
         } catch (IOException dead) {
@@ -228,8 +228,8 @@ final class WorkerFaults implements Page.Buttons {
                 .noneMatch(other ->
                         other.number() != worker.number() && other.jvm().isAlive());
         return switch (verb) {
-            case "kill" -> last ? Optional.of(" is the last one: somebody has to finish the orders") : Optional.empty();
-            case "pause" -> paused ? Optional.of(" is paused already") : Optional.empty();
+            case "kill" -> last ? Optional.of(" is the last worker and has to finish the orders") : Optional.empty();
+            case "pause" -> paused ? Optional.of(" is already paused") : Optional.empty();
             default -> paused ? Optional.empty() : Optional.of(" is not paused");
         };
     }
@@ -239,8 +239,8 @@ final class WorkerFaults implements Page.Buttons {
         boolean kills = verb.equals("kill");
         String held = hold.map(one -> "while its thread %d held account %s, token %d"
                         .formatted(one.thread(), one.account(), one.token()))
-                .orElse("while it held nothing");
-        String done = kills ? " (pid " + worker.jvm().pid() + ") killed" : " stopped";
+                .orElse("while it held no lock");
+        String done = kills ? " (pid " + worker.jvm().pid() + ") killed" : " paused";
         String text = worker + done + by + ' ' + held;
         String account = hold.map(Holding::account).orElse(null);
         runState.mark(worker.number(), kills ? "killed" : "paused", verb, text, account);
@@ -258,7 +258,7 @@ final class WorkerFaults implements Page.Buttons {
         try {
             for (Member worker : crew.members()) {
                 if (worker.jvm().isAlive() && runState.stateOf(worker.number()).equals("paused")) {
-                    byHand.add(resume(worker, ", since the time is up"));
+                    byHand.add(resume(worker, " at the end of the run"));
                 }
             }
         } catch (IOException ended) {
@@ -271,7 +271,7 @@ final class WorkerFaults implements Page.Buttons {
     /** The faults by hand, for the final report; empty if there were none. */
     Optional<Finding> byHand() {
         if (byHand.isEmpty()) return Optional.empty();
-        String text = Text.count(byHand.size(), "intervention") + ", and all other checks are as strict as without";
-        return Optional.of(new Finding("disturbed by hand", true, text, byHand));
+        String text = Text.count(byHand.size(), "intervention") + "; the other checks are not relaxed";
+        return Optional.of(new Finding("manual faults", true, text, byHand));
     }
 }

@@ -47,7 +47,7 @@ public final class HoldCheck {
     private static final String OVERLAPS = """
             SELECT 'worker ' || late.worker || ' thread ' || late.thread || ' entered ' || late.account || ' '
                 || (early.exited - late.entered) / 1000 || ' us before worker ' || early.worker || ' thread '
-                || early.thread || ' was out', early.entered <= ? AND early.exited >= ?
+                || early.thread || ' left', early.entered <= ? AND early.exited >= ?
             FROM holds early JOIN holds late ON late.account = early.account
                 AND late.entered > early.entered AND late.entered < early.exited
             WHERE late.exited > late.entered
@@ -76,15 +76,15 @@ public final class HoldCheck {
 
     private String seen() throws SQLException {
         long[] counts = sql.numbers(COUNTS);
-        String text = Text.count(counts[0], "hold") + " of " + Text.count(counts[1], "lock");
-        return counts[2] == 0 ? text : text + ", " + counts[2] + " over before it was entered";
+        String text = Text.count(counts[0], "acquisition") + " of " + Text.count(counts[1], "lock");
+        return counts[2] == 0 ? text : text + ", " + counts[2] + " expired before use";
     }
 
     public Finding tokens() throws SQLException {
         Faults faults = new Faults();
         sql.each(TOKENS, row -> faults.add(row.getString(1)));
         sql.each(WRITTEN, row -> faults.add(row.getString(1)));
-        return faults.finding("tokens strictly growing", seen());
+        return faults.finding("fencing tokens increase", seen());
     }
 
     public Finding overlaps() throws SQLException {
@@ -99,10 +99,10 @@ public final class HoldCheck {
                 lapse.to(),
                 lapse.from());
         String text = seen();
-        if (lapse != Lapse.NONE) text += ", " + lost + " beside one whose grant died with the primary";
+        if (lapse != Lapse.NONE) text += ", " + lost + " overlapping a grant lost in the failover";
         Optional<Object> closest = sql.find(CLOSEST);
         if (closest.isPresent()) {
-            text += ", the closest two " + ((Number) closest.get()).longValue() / 1_000 + " us apart";
+            text += ", smallest gap " + ((Number) closest.get()).longValue() / 1_000 + " us";
         }
         return faults.finding("no overlap", text);
     }

@@ -39,16 +39,16 @@ public final class LedgerCheck {
             Order order = entry.order();
             missing.remove(order.id());
             if (!dealt.contains(order)) {
-                faults.add("order " + order.id() + " is in the ledger, but was not dealt like that");
+                faults.add("order " + order.id() + " is in the ledger, but does not match any dispatched order");
             }
         });
-        missing.forEach(order -> faults.add("order " + order + " was dealt and is not in the ledger"));
+        missing.forEach(order -> faults.add("order " + order + " was dispatched but is not in the ledger"));
         ledger.sql().each(BALANCES, row -> faults.add(row.getString(1)));
         return faults.finding(
                 "ledger exact",
                 Text.count(ledger.sql().number("SELECT COUNT(*) FROM entries"), "entry") + " for "
                         + Text.count(orders, "distinct order") + ", "
                         + Text.count(ledger.sql().number("SELECT COUNT(*) FROM accounts"), "balance")
-                        + " against their entries");
+                        + " checked against the entries");
     }
 }

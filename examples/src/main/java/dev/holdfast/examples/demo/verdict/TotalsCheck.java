@@ -89,15 +89,15 @@ public final class TotalsCheck {
             boolean booked = entry.token() == hold.token();
             boolean before = entry.token() < hold.token();
             fate = booked
-                    ? "had been booked by it"
-                    : "was booked by worker " + entry.worker() + (before ? " before" : "");
+                    ? "it had already booked"
+                    : "was booked by worker " + entry.worker() + (before ? " earlier" : "");
             if (booked) {
                 changes(entry).forEach((counter, change) -> {
                     if (!counter.equals(stock(entry))) doubt(new Doubt(hold.order(), counter, -change));
                 });
             } else if (!before) doubt(new Doubt(hold.order(), stock(entry), -pieces(entry)));
         }
-        faults.note("worker %d died over order %s of account %s, which %s"
+        faults.note("worker %d died while processing order %s of account %s, which %s"
                 .formatted(hold.worker(), hold.order(), hold.account(), fate));
     }
 
@@ -114,11 +114,11 @@ public final class TotalsCheck {
                 .filter(doubt -> !doubt.order().equals(FORGOTTEN))
                 .count();
         return faults.finding(
-                "totals exact",
-                Text.count(expected.size(), "counter") + " against the ledger, "
+                "counters match ledger",
+                Text.count(expected.size(), "counter") + ", "
                         + Text.count(expected.get("accepted"), "order")
                         + " accepted and " + Text.number(expected.get("rejected")) + " rejected"
-                        + (open == 0 ? "" : "; " + Text.count(open, "change") + " in doubt"));
+                        + (open == 0 ? "" : ", apart from " + Text.count(open, "update") + " with unknown outcome"));
     }
 
     private void compare(String counter, long actual, long value) {
@@ -129,11 +129,13 @@ public final class TotalsCheck {
                 .collect(Collectors.joining(", "));
         String said = counter + " is " + actual + ", the ledger says " + value;
         if (!isPossible(actual - value, all)) {
-            faults.add(said + (open.isEmpty() ? "" : ", and what is in doubt does not explain it: " + open));
+            faults.add(said + (open.isEmpty() ? "" : "; not explained by the updates with unknown outcome: " + open));
         } else if (!open.isEmpty()) {
-            faults.note(said + "; in doubt: " + open);
+            faults.note(said
+                    + (actual == value ? "; outcome was unknown: " : "; explained by an unknown outcome: ")
+                    + open);
         } else if (actual != value) {
-            faults.note(said + ": acknowledged by the primary just before it was killed");
+            faults.note(said + "; explained by updates that the killed primary had not replicated");
         }
         if (counter.startsWith("stock:") && value < 0) {
             faults.add(counter + " was oversold: the ledger says " + value);

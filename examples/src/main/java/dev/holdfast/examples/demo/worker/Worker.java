@@ -100,7 +100,7 @@ public final class Worker implements LockListener {
                 holdfast.close();
                 System.exit(0);
             } catch (InterruptedException | SQLException | RuntimeException fatal) {
-                coordinator.send(new Trouble("gives up: " + fatal.getMessage()));
+                coordinator.send(new Trouble("fatal error: " + fatal.getMessage()));
                 fatal.printStackTrace();
                 Runtime.getRuntime().halt(1);
             }

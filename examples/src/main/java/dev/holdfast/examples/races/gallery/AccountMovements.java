@@ -14,7 +14,7 @@ import java.util.concurrent.ThreadLocalRandom;
         title = "withdrawals and deposits on rows of a database",
         trouble =
                 "Two threads read the same balance, both find it sufficient, and the later write overwrites the earlier one.",
-        cure = "Only the holder of the account's lock reads and writes, and the row refuses writes of earlier holders.")
+        cure = "Only the holder of the account's lock reads and writes, and the row rejects stale fencing tokens.")
 final class AccountMovements implements Race {
 
     private static final long OPENING = 100;
@@ -42,7 +42,7 @@ final class AccountMovements implements Race {
     @Override
     public void remedy(Place here) throws SQLException, InterruptedException {
         long amount = amount();
-        // remedy: one holder at a time, and the row refuses the token of an earlier one
+        // remedy: one holder at a time, and the row rejects a stale token
         try (LockLease lease = here.lock("account").acquire()) {
             long token = lease.fencingToken();
             // Raised before the balance is read: no earlier holder can write from now on, so the balance stays valid.
@@ -79,6 +79,6 @@ final class AccountMovements implements Race {
         return new Verdict(
                 lost == 0 && !exact ? 1 : Math.abs(lost),
                 receipts[1],
-                lost + " movements lost, the balance is " + account[0] + " and should be " + receipts[0]);
+                lost + " transactions lost, the balance is " + account[0] + " and should be " + receipts[0]);
     }
 }

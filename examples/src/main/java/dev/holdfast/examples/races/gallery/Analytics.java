@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 @Card(
         name = "analytics",
-        title = "visit counters that each JVM adds up and writes from time to time",
+        title = "visit counters that each JVM buffers and flushes periodically",
         trouble =
                 "Visits are lost while a sum is reset, and a JVM overwrites the total that another JVM has just written.",
-        cure = "The buffer loses no increment when it is flushed, and the server adds each sum exactly once.")
+        cure = "The buffer loses no increment when it is flushed, and Redis applies each flush exactly once.")
 final class Analytics implements Race {
 
     private static final int PAGES = 3;
@@ -62,7 +62,7 @@ final class Analytics implements Race {
     @Override
     public void remedy(Place here) {
         BufferedCounter visits = buffers.get(page(here));
-        // remedy: buffered, and added in the server every second
+        // remedy: buffered, and flushed to Redis every second
         visits.increment();
     }
 
@@ -76,7 +76,7 @@ final class Analytics implements Race {
         for (int page = 0; page < PAGES; page++) {
             visits += here.counter("page " + page).get();
         }
-        return Verdict.compare(done.attempts(), visits, visits + " visits in all totals together");
+        return Verdict.compare(done.attempts(), visits, visits + " visits in total");
     }
 
     /** Both versions write their remaining sums here. That takes time, which counts as part of the run. */

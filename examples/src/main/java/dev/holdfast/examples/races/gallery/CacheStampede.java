@@ -67,6 +67,6 @@ final class CacheStampede implements Race {
         Sql sql = here.sql();
         long editions = sql.number("SELECT COUNT(DISTINCT edition) FROM loading");
         long loads = sql.number("SELECT COUNT(*) FROM loading");
-        return Verdict.compare(editions, loads, editions + " editions, loaded " + loads + " times");
+        return Verdict.compare(editions, loads, editions + " versions, loaded " + loads + " times");
     }
 }

@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
         title = "a chat over two brokers, where answers overtake their questions",
         trouble =
                 "The broker with the answers is faster, and a reader sees an answer to a question that is not there yet.",
-        cure = "An answer names its question, and waits until that is shown.")
+        cure = "Causal ordering: each answer references its question and is held back until the question is shown.")
 final class EarlyAnswer implements Race {
 
     /** A message of a chat; answer 5 is that to question 5. */
@@ -61,7 +61,7 @@ final class EarlyAnswer implements Race {
     public void naive(Place here) throws SQLException, InterruptedException {
         Window window = window(here);
         for (Message message : next(here, window)) {
-            // naive: shown as it comes
+            // naive: shown on arrival
             window.show(message);
         }
     }

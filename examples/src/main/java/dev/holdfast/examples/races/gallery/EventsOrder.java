@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
  */
 @Card(
         name = "events-order",
-        title = "events of orders that overtake each other",
+        title = "order events that arrive out of sequence",
         trouble = "The older of two events is applied after the newer one, and the order has an outdated status.",
-        cure = "An event waits until all earlier ones are handled, whichever JVM has them, and duplicates are dropped.")
+        cure = "A sequencer holds an event back until all earlier ones are handled, in any JVM, and drops "
+                + "duplicates.")
 final class EventsOrder implements Race {
 
     private static final int STATUSES = 5;
@@ -60,7 +61,7 @@ final class EventsOrder implements Race {
     public void remedy(Place here) throws InterruptedException {
         long number = next(here);
         here.gap();
-        // remedy: applied when its turn comes
+        // remedy: applied in sequence order
         sequencer.offer(number, Event.of(number));
         offered.accumulateAndGet(number, Math::max);
     }

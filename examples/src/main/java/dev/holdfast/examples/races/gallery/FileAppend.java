@@ -63,7 +63,7 @@ final class FileAppend implements Race {
         List<String> lines = Files.readAllLines(log, StandardCharsets.US_ASCII);
         long whole = lines.stream().filter(FileAppend::isWhole).distinct().count();
         long torn = lines.size() - whole;
-        return Verdict.compare(done.attempts(), whole, whole + " whole records in the file, " + torn + " torn");
+        return Verdict.compare(done.attempts(), whole, whole + " intact records in the file, " + torn + " torn");
     }
 
     private static boolean isWhole(String line) {

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 @Card(
         name = "saga",
-        title = "orders of three steps in three stores, some of which fail half-way",
+        title = "three-step orders across three data stores, some of which fail halfway",
         trouble = "When a step fails, or the process is killed before it, the money is taken and nothing is shipped.",
-        cure = "A journal records how far each order came, so another process can finish it or undo it step by step.")
+        cure = "A saga journals each step, so another process can finish the order or run its compensations.")
 final class HalfDoneOrder implements Race {
 
     /** Another clerk continues the order of a killed clerk when this lease has expired. */
@@ -167,9 +167,8 @@ final class HalfDoneOrder implements Race {
             shipped += stores == 3 ? 1 : 0;
             killed += isOfTheKilled(order) && stores % 3 != 0 ? 1 : 0;
         }
-        String ofThem = killed == 0 ? "" : ", " + killed + " of these by the clerk who was killed";
-        return new Verdict(
-                wrong, shipped, shipped + " orders done, " + wrong + " done in some stores and not in all" + ofThem);
+        String ofThem = killed == 0 ? "" : ", " + killed + " of them by the killed worker";
+        return new Verdict(wrong, shipped, shipped + " orders completed, " + wrong + " left half-done" + ofThem);
     }
 
     /**

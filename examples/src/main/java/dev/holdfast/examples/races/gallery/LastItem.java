@@ -13,9 +13,9 @@ import java.util.Optional;
  */
 @Card(
         name = "last-item",
-        title = "many buyers and a few items of each article",
-        trouble = "Every buyer who looks while one item is left buys it, and the shop sells more than it has.",
-        cure = "Checking and reserving an item is one step, and the item returns to stock if the buyer disappears.")
+        title = "many buyers compete for the last items in stock",
+        trouble = "Check-then-act: every buyer who sees the last item buys it, and the shop oversells.",
+        cure = "A bounded counter checks and reserves atomically, and the reservation expires if the buyer crashes.")
 final class LastItem implements Race {
 
     private static final int ARTICLES = 100;
@@ -46,7 +46,7 @@ final class LastItem implements Race {
     public void remedy(Place here) throws SQLException {
         int article = onSale(here);
         BoundedCounter stock = here.counters().bounded(here.name("stock " + article), 0, STOCK, Place.TEMPORARY);
-        // remedy: checks and takes in one step
+        // remedy: checks and reserves atomically
         Optional<Reservation> reserved = stock.reserve(1);
         if (reserved.isPresent()) {
             try (Reservation item = reserved.get()) { // goes back if the sale fails
@@ -76,6 +76,6 @@ final class LastItem implements Race {
             over += Math.max(0, sales - STOCK);
             lost += Math.abs(STOCK - sales - left);
         }
-        return new Verdict(over + lost, sold, sold + " items sold, " + over + " more than there were");
+        return new Verdict(over + lost, sold, sold + " items sold, " + over + " oversold");
     }
 }

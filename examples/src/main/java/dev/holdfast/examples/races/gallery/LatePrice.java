@@ -15,10 +15,10 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 @Card(
         name = "late-price",
-        title = "an invoice that is printed again after the price of its day was corrected",
-        trouble = "The copy is computed from the price that is there now, and does not say what the customer has paid.",
-        cure =
-                "Corrections are added and nothing is overwritten, and an invoice keeps how much was known when it was written.")
+        title = "an invoice that is reprinted after a retroactive price correction",
+        trouble = "The reprint uses the current price, so it differs from what the customer paid.",
+        cure = "The price history is append-only (bitemporal), and each invoice records the version it was "
+                + "based on.")
 final class LatePrice implements Race {
 
     private static final Duration ITEM = Duration.ofMillis(100);
@@ -115,6 +115,6 @@ final class LatePrice implements Race {
         return new Verdict(
                 wrong,
                 corrected,
-                corrected + " invoices printed again after a correction, " + wrong + " with another amount");
+                corrected + " invoices reprinted after a correction, " + wrong + " with a different amount");
     }
 }

@@ -11,7 +11,7 @@ import java.util.List;
         name = "page-views",
         title = "several web servers count the views of one page",
         trouble = "Each request reads the count, adds one and writes it back, so two concurrent requests add only one.",
-        cure = "The counter adds in the server, and its answer is the exact number of this view.")
+        cure = "The counter increments atomically in Redis and returns the exact number of this view.")
 final class PageViews implements Race {
 
     private final List<Web> servers = new ArrayList<>();
@@ -37,7 +37,7 @@ final class PageViews implements Race {
     }
 
     private static void viewed(AtomicCounter views) {
-        // remedy: the addition happens in the server
+        // remedy: an atomic increment in Redis
         views.increment();
     }
 

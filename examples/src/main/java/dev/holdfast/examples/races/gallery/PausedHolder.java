@@ -18,10 +18,10 @@ import java.time.Duration;
 @SuppressWarnings("try") // the naive code has no use for its lease
 @Card(
         name = "paused-holder",
-        title = "a lock holder that is stopped past its lease, and writes late",
+        title = "a lock holder that is paused past its lease and then writes",
         trouble =
                 "A paused process does not know that its lease has expired, and overwrites the text of the next holder.",
-        cure = "The database has seen the larger fencing token of the next holder, and refuses the late write.")
+        cure = "The database has seen the larger fencing token of the next holder, and rejects the stale write.")
 final class PausedHolder implements Race {
 
     private static final LeaseOptions SHORT = LeaseOptions.defaults().withDuration(Duration.ofMillis(150));
@@ -101,7 +101,7 @@ final class PausedHolder implements Race {
         long edits = here.sql().number("SELECT edits FROM document");
         long refused = done.count("refused");
         String finding =
-                edits + " edits in the document" + (refused == 0 ? "" : ", " + refused + " late writes refused");
+                edits + " edits in the document" + (refused == 0 ? "" : ", " + refused + " stale writes rejected");
         return Verdict.compare(done.attempts(), edits, finding);
     }
 }

@@ -13,8 +13,7 @@ import dev.holdfast.counter.version.VersionedValue;
         title = "a profile that is updated from two places",
         trouble =
                 "The later writer saves the whole profile, with outdated text in the fields that the other one changed.",
-        cure =
-                "A write names the version it is based on, and is repeated with the current text if another write came first.")
+        cure = "Optimistic locking: a write is a compare-and-set on the version, and is retried on a conflict.")
 final class ProfileUpdate implements Race {
 
     /** Only the number of changes of each field matters here, not its text. */
@@ -76,6 +75,6 @@ final class ProfileUpdate implements Race {
         return Verdict.compare(
                 done.attempts(),
                 addresses + phones,
-                addresses + " changes of the address and " + phones + " of the phone number are left");
+                addresses + " address updates and " + phones + " phone updates survived");
     }
 }

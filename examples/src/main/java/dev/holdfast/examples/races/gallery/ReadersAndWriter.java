@@ -10,9 +10,9 @@ import dev.holdfast.lock.LockLease;
 @SuppressWarnings("try") // a lease is held, not used
 @Card(
         name = "readers-writer",
-        title = "readers of a document of two parts while a writer changes it",
-        trouble = "A reader that comes between the two writes gets parts of different editions.",
-        cure = "Readers share the lock, the writer has it alone, and both get their turn.")
+        title = "readers of a two-part document while a writer updates it",
+        trouble = "A reader that runs between the two writes sees parts of different versions.",
+        cure = "A read/write lock is shared by readers and exclusive for the writer, and neither side starves.")
 final class ReadersAndWriter implements Race {
 
     @Override
@@ -20,7 +20,7 @@ final class ReadersAndWriter implements Race {
         if (isWriter(here)) {
             write(here);
         } else {
-            // naive: the second part may belong to another edition
+            // naive: the second part may belong to another version
             read(here);
         }
     }
@@ -66,7 +66,7 @@ final class ReadersAndWriter implements Race {
         return new Verdict(
                 done.count("torn") + last,
                 Math.min(reads, done.count("written")),
-                done.count("whole") + " whole and " + done.count("torn") + " torn reads of " + done.count("written")
-                        + " editions");
+                done.count("whole") + " consistent and " + done.count("torn") + " torn reads of "
+                        + done.count("written") + " versions");
     }
 }

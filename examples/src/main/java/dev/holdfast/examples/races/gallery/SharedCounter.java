@@ -5,10 +5,9 @@ import dev.holdfast.counter.AtomicCounter;
 /** One number in Redis, incremented by all threads of all JVMs. */
 @Card(
         name = "shared-counter",
-        title = "the threads of several JVMs count up one number",
-        trouble =
-                "Reading the number and writing the next one are two steps, and writes of others in between are lost.",
-        cure = "A counter adds in one step in the server, and concurrent additions of one JVM share a round trip.")
+        title = "the threads of several JVMs increment one counter",
+        trouble = "Read-modify-write is not atomic, so concurrent updates are lost.",
+        cure = "The counter increments atomically in Redis, and concurrent increments in one JVM share a round trip.")
 final class SharedCounter implements Race {
 
     @Override
@@ -23,13 +22,13 @@ final class SharedCounter implements Race {
     @Override
     public void remedy(Place here) {
         AtomicCounter count = here.counter("count");
-        // remedy: one step in the server
+        // remedy: atomic in Redis
         count.increment();
     }
 
     @Override
     public Verdict judge(Place here, Tally done) {
         long count = here.counter("count").get();
-        return Verdict.compare(done.attempts(), count, "the counter says " + count);
+        return Verdict.compare(done.attempts(), count, "the counter is " + count);
     }
 }

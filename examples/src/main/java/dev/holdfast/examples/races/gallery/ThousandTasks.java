@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 @Card(
         name = "thousand-tasks",
         title = "a thousand tasks against a server that can handle five at a time",
-        trouble = "Every task that sees a free place starts, though another task may have taken the place already.",
-        cure = "A permit is checked and taken in one step, and becomes free by itself if its holder crashes.")
+        trouble = "Every task that sees a free slot starts, although another task may already have taken it.",
+        cure = "A semaphore permit is acquired atomically, and expires if its holder crashes.")
 final class ThousandTasks implements Race {
 
     private static final int LIMIT = 5;
@@ -51,7 +51,7 @@ final class ThousandTasks implements Race {
     @Override
     public void naive(Place here) throws IOException, InterruptedException {
         AtomicCounter busy = here.counter("busy");
-        // naive: other tasks see the same free place
+        // naive: other tasks see the same free slot
         while (busy.get() >= LIMIT) {
             here.rest(CALL);
         }

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  */
 @Card(
         name = "two-continents",
-        title = "likes that are counted on two continents, through a bad link",
-        trouble = "A like whose answer was lost is sent to the other continent again, and counts twice there.",
-        cure = "Each continent counts its own likes, and tells the other its sums, as often as it likes.")
+        title = "likes counted on two continents over an unreliable link",
+        trouble = "When a reply is lost, the retry counts the like twice on the other continent.",
+        cure = "Each region counts its own likes and replicates its totals (a CRDT), so retries are idempotent.")
 @SuppressWarnings("NullAway") // open() sets the fields before the race uses them
 final class TwoContinents implements Race {
 
@@ -59,7 +59,7 @@ final class TwoContinents implements Race {
     public void naive(Place here) throws InterruptedException {
         home.counter(here.name(LIKES)).increment();
         here.gap();
-        // naive: sent until there is an answer
+        // naive: retried until acknowledged
         send(() -> away.counter(here.name(LIKES)).increment());
     }
 
@@ -67,7 +67,7 @@ final class TwoContinents implements Race {
     public void remedy(Place here) {
         likesAtHome.increment();
         if (here.attempt() % EXCHANGE == 0) {
-            // remedy: sent until there is an answer, and no like counts twice
+            // remedy: retried until acknowledged, and no like counts twice
             send(() -> likesAtHome.exchange(likesAway));
         }
     }
@@ -112,7 +112,7 @@ final class TwoContinents implements Race {
         return new Verdict(
                 Math.abs(likes - inEurope) + Math.abs(likes - inAmerica),
                 Math.min(inEurope, inAmerica),
-                "Europe knows of " + inEurope + " likes and America of " + inAmerica);
+                "Europe counts " + inEurope + " likes and America " + inAmerica);
     }
 
     /** What was counted since the last exchange is told now. */

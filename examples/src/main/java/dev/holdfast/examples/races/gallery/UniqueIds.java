@@ -27,7 +27,7 @@ final class UniqueIds implements Race {
 
     @Override
     public void naive(Place here) throws SQLException, InterruptedException {
-        // naive: another JVM may get the same answer
+        // naive: another JVM may read the same maximum
         long number = here.sql().number("SELECT MAX(number) + 1 FROM invoice");
         here.gap();
         write(here, number);
@@ -47,6 +47,6 @@ final class UniqueIds implements Race {
     @Override
     public Verdict judge(Place here, Tally done) throws SQLException {
         long numbers = here.sql().number("SELECT COUNT(DISTINCT number) FROM invoice");
-        return Verdict.compare(done.attempts(), numbers, numbers + " different numbers");
+        return Verdict.compare(done.attempts(), numbers, numbers + " distinct numbers");
     }
 }

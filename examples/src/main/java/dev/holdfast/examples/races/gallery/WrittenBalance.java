@@ -9,8 +9,8 @@ import dev.holdfast.examples.remedies.EventHistory;
 @Card(
         name = "written-balance",
         title = "two services that each write the balance of an account",
-        trouble = "Each writes the balance that it has computed, and what the other has booked meanwhile is gone.",
-        cure = "What happened is recorded, each event under the next number, and the balance is the sum of all events.")
+        trouble = "Each service writes the balance it computed, and overwrites the other's concurrent update.",
+        cure = "Event sourcing: each event is appended under the next sequence number, and the balance is their sum.")
 final class WrittenBalance implements Race {
 
     /** Each booking, so that those that are missing can be counted. */
@@ -23,14 +23,14 @@ final class WrittenBalance implements Race {
         AtomicCounter balance = here.counter("balance");
         long before = balance.get();
         here.gap();
-        // naive: the other service has written another one
+        // naive: the other service may have changed the balance
         balance.set(before + CENT);
     }
 
     @Override
     public void remedy(Place here) {
         EventHistory<Long, Long> account = account(here.counters(), here.name("account"));
-        // remedy: if this number is taken, look at what has happened and take the next one
+        // remedy: if this sequence number is taken, read the new events and retry
         account.append(balance -> CENT);
     }
 

@@ -37,11 +37,11 @@ public final class Contest {
         int runs = 0;
         Side naive;
         do {
-            progress.accept(card.name() + ", naive" + (runs == 0 ? "" : " with more pressure"));
+            progress.accept(card.name() + ", naive" + (runs == 0 ? "" : " under more load"));
             naive = track.run(race, Code.NAIVE, pressures.get(runs));
             runs++;
         } while (naive.wrong() == 0 && naive.failure() == null && runs < pressures.size());
-        progress.accept(card.name() + ", with the remedy");
+        progress.accept(card.name() + ", fixed");
         Pressure pressure = pressures.get(runs - 1);
         return new Result(card, naive, track.run(race, Code.REMEDY, pressure), runs, pressure);
     }

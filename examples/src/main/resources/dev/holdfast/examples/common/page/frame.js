@@ -53,7 +53,7 @@ function listen(begin, show) {
   source.onerror = () => {
     if (over) return;
     at('phase').className = 'phase gone';
-    at('phase').textContent = 'the demo is gone';
-    say('the demo is gone', true);
+    at('phase').textContent = 'disconnected: the demo has stopped';
+    say('disconnected: the demo has stopped', true);
   };
 }

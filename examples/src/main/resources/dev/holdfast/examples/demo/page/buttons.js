@@ -4,9 +4,9 @@
 const Buttons = (() => {
   const token = document.querySelector('meta[name=holdfast-token]').content;
   const meanings = {
-    kill: 'Its process is ended by SIGKILL, without a chance to clean up. Its locks come free when their leases are over, and the others finish its orders.',
-    pause: 'Its process is stopped by SIGSTOP. When that lasts longer than a lease, others take its locks, and its late writes have to be refused.',
-    resume: 'Its process goes on where it was stopped, and learns what it has lost in the meantime.',
+    kill: 'Sends SIGKILL, so the worker cannot clean up. Its locks become free when their leases expire, and the other workers finish its orders.',
+    pause: 'Sends SIGSTOP, like a long GC pause. If the pause outlasts the lease, other workers acquire its locks, and the ledger must reject its stale writes.',
+    resume: 'Sends SIGCONT. The worker continues and is notified of the leases it has lost.',
   };
   let asked;
 
@@ -16,7 +16,7 @@ const Buttons = (() => {
       const answer = await fetch(`/workers/${worker}/${verb}`, { method: 'POST', headers: { 'X-Holdfast-Token': token } });
       say((await answer.text()).trim(), !answer.ok);
     } catch (failure) {
-      say('the demo does not answer', true);
+      say('the demo is not responding', true);
     }
   }
 

@@ -6,7 +6,7 @@ const Marks = {
   pause: { letter: 'P', name: 'paused', colour: '--warn' },
   resume: { letter: 'R', name: 'resumed', colour: '--good' },
   loss: { letter: 'L', name: 'lease lost', colour: '--bad' },
-  refused: { letter: 'F', name: 'late write refused by the fence', colour: '--warn' },
+  refused: { letter: 'F', name: 'stale write rejected (fencing)', colour: '--warn' },
 };
 
 /** The charts over time. Colours come from the style sheet, so that they follow the reader's light or dark. */
@@ -36,9 +36,9 @@ const Charts = (() => {
     arrivals: {
       unit: '',
       lines: [
-        { name: 'fresh', colour: '--w7', of: point => point.arrivals.fresh },
-        { name: 'local', colour: '--w1', dash: [6, 3], of: point => point.arrivals.local },
-        { name: 'message', colour: '--w2', of: point => point.arrivals.message },
+        { name: 'first try', colour: '--w7', of: point => point.arrivals.fresh },
+        { name: 'local handoff', colour: '--w1', dash: [6, 3], of: point => point.arrivals.local },
+        { name: 'pub/sub', colour: '--w2', of: point => point.arrivals.message },
         { name: 'poll', colour: '--w5', dash: [2, 3], of: point => point.arrivals.poll },
       ],
     },
@@ -135,7 +135,7 @@ const Charts = (() => {
     const { lines, unit } = specs[id];
     const rows = points.slice(-ROWS).reverse().map(point =>
       [point.at.toFixed(1) + ' s', ...lines.map(({ of }) => number(of(point)))]);
-    fillTable(at(id + '-table').lastElementChild, ['at', ...lines.map(({ name }) => name + unit)], rows);
+    fillTable(at(id + '-table').lastElementChild, ['time', ...lines.map(({ name }) => name + unit)], rows);
   }
 
   function refresh() {

@@ -13,9 +13,9 @@ function figure(id, value, unit, alert) {
 const phases = {
   starting: () => 'starting the workers',
   running: state => `running, ${Math.floor(state.elapsed)} of ${state.facts.seconds} s`,
-  checking: () => 'time is up, checking',
-  passed: () => 'run over, all checks passed',
-  failed: () => 'run over, a check failed',
+  checking: () => 'checking the results',
+  passed: () => 'finished, all checks passed',
+  failed: () => 'finished, a check failed',
 };
 
 let told;
@@ -24,7 +24,7 @@ let told;
 function sayPhase({ phase }) {
   if (phase === told) return;
   told = phase;
-  const text = { running: 'the run has begun', passed: 'run over, all checks passed', failed: 'run over, a check failed' }[phase];
+  const text = { running: 'the run has started', passed: 'finished, all checks passed', failed: 'finished, a check failed' }[phase];
   if (text) say(text, phase === 'failed');
 }
 
@@ -36,7 +36,7 @@ function showPhase(state) {
   at('done').style.width = Math.min(100, 100 * done) + '%';
   const { workers, threads, leaseMillis, redis, orders } = state.facts;
   at('facts').textContent =
-    `${workers} worker JVMs of ${threads} threads · leases of ${leaseMillis / 1000} s · Redis: ${redis} · ${orders}`;
+    `${workers} worker JVMs with ${threads} threads each · lease ${leaseMillis / 1000} s · Redis: ${redis} · ${orders}`;
 }
 
 function showFigures({ totals }, points) {
@@ -74,7 +74,7 @@ function workerPanel({ worker, pid }) {
   const control = Buttons.of(worker);
   head.append(title, ...control.buttons);
   const heads = make('tr');
-  for (const [type, text] of [['n', 'thread'], ['is', 'does'], ['lock', 'lock'], ['token', 'fencing token'], ['for', 'for']]) {
+  for (const [type, text] of [['n', 'thread'], ['is', 'state'], ['lock', 'lock'], ['token', 'fencing token'], ['for', 'duration']]) {
     const cell = make('th', type);
     cell.scope = 'col';
     cell.append(make('span', 'unseen', text));
@@ -134,10 +134,10 @@ function queueRow(account, holder, waiters, now) {
   const chips = make('span', 'chips');
   chips.setAttribute('aria-hidden', 'true');
   chips.append(
-    holder ? chip(holder.worker, holder.thread, 'holder') : make('span', 'chip', 'passing'),
+    holder ? chip(holder.worker, holder.thread, 'holder') : make('span', 'chip', 'handoff'),
     make('span', 'behind', '←'),
     ...waiters.map(({ worker, thread }) => chip(worker, thread)));
-  const text = ` is ${holder ? 'held by ' + named(holder) : 'passing on'}; waiting: `
+  const text = ` is ${holder ? 'held by ' + named(holder) : 'being handed off'}; waiting: `
     + waiters.map(waiter => `${named(waiter)} for ${millis(1000 * (now - waiter.since))} ms`).join('; ');
   row.append(lock, make('span', 'unseen', text), chips);
   return row;
@@ -188,9 +188,9 @@ function show(state) {
   showPhase(state);
   showFigures(state, state.points);
   showWorkers(state);
-  fill('counters', state.counters.map(counterRow), 'not asked yet');
-  fill('queues', queues(state), 'nobody waits');
-  fill('events', state.events.slice().reverse().map(eventRow), 'no loss, no refusal, nothing so far');
+  fill('counters', state.counters.map(counterRow), 'not read yet');
+  fill('queues', queues(state), 'no waiters');
+  fill('events', state.events.slice().reverse().map(eventRow), 'no events yet');
   showVerdict(state);
 }
 

@@ -172,7 +172,7 @@ const Strip = (() => {
     at('strip').dataset.holds = holds.size;
     at('strip').dataset.marks = [...marks.values()].map(event => event.kind).join(' ');
     at('strip').setAttribute('aria-label',
-      `Line of holds for each of ${lanes.length} locks, ${at('window').selectedOptions[0].text}: ${at('overlaps').textContent}`);
+      `Timeline of ${lanes.length} locks, ${at('window').selectedOptions[0].text}: ${at('overlaps').textContent}`);
   }
 
   function table() {
@@ -187,7 +187,7 @@ const Strip = (() => {
         seen.filter(hold => hold.over).length, seen.filter(hold => hold.end !== 'released').length, holder ? who(holder) : '–'];
     });
     fillTable(at('strip-table').lastElementChild,
-      ['lock', 'holds', 'held', 'longest, ms', 'overlaps', 'lost or died', 'last seen holder'], rows);
+      ['lock', 'holds', 'held', 'longest (ms)', 'overlaps', 'lost or killed', 'last seen holder'], rows);
   }
 
   function refresh() {

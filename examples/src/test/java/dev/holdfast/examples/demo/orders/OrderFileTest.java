@@ -87,8 +87,8 @@ final class OrderFileTest {
         assertThat(orders.orders()).containsExactly(GOOD);
         assertThat(orders.problems())
                 .containsExactly(
-                        "line 1: account \"M\uFFFDller\" is in another encoding: save the file as UTF-8, or name its"
-                                + " encoding with --encoding");
+                        "line 1: account \"M\uFFFDller\" is in another encoding: save the file as UTF-8, or set its "
+                                + "encoding with --encoding");
         assertThat(read(latin, Charset.forName("windows-1252")).orders())
                 .containsExactly(new Order("O-0", "M\u00fcller", "pen", 2, 150), GOOD);
     }
@@ -101,9 +101,9 @@ final class OrderFileTest {
 
     @Test
     void filesWithoutAnyOrderAreRefusedWithTheReason() throws IOException {
-        assertThatThrownBy(() -> read("")).hasMessage("the test holds no order: it has no rows");
+        assertThatThrownBy(() -> read("")).hasMessage("the test contains no valid order: it has no rows");
         assertThatThrownBy(() -> read("O-1,A-1\n"))
-                .hasMessage("the test holds no order: line 1: fields: 2 instead of 5, separated by ','");
+                .hasMessage("the test contains no valid order: line 1: fields: 2 instead of 5, separated by ','");
         Path missing = directory.resolve("none.csv");
         assertThatThrownBy(() -> OrderFile.read(missing, StandardCharsets.UTF_8))
                 .hasMessage("orders file " + missing + " does not exist");

@@ -59,7 +59,7 @@ final class SpreadsheetTest {
         holdsTheOrders(read(zipped.toByteArray()));
         assertThatThrownBy(() -> read(Arrays.copyOf(zipped.toByteArray(), zipped.size() - 12)))
                 .isInstanceOf(IOException.class)
-                .hasMessageStartingWith("the test is not a sound gzip file: ");
+                .hasMessageStartingWith("the test is not a valid gzip file: ");
     }
 
     @ParameterizedTest

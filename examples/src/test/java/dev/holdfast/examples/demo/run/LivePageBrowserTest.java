@@ -135,7 +135,7 @@ final class LivePageBrowserTest {
     private static void pausesAndResumes(Chromium browser) {
         press(browser, "Pause worker 2");
         browser.awaitTruth("document.querySelector('.worker.w2.paused') !== null");
-        browser.awaitTruth("document.getElementById('said').textContent.startsWith('worker 2 stopped by hand')");
+        browser.awaitTruth("document.getElementById('said').textContent.startsWith('worker 2 paused manually')");
         browser.awaitTruth("document.getElementById('strip').dataset.marks.includes('pause')");
         browser.awaitTruth("document.activeElement.getAttribute('aria-label') === 'Resume worker 2'");
         press(browser, "Resume worker 2");
@@ -146,7 +146,7 @@ final class LivePageBrowserTest {
     private static void kills(Chromium browser) {
         press(browser, "Kill worker 3");
         browser.awaitTruth("document.querySelector('.worker.w3.killed') !== null");
-        browser.awaitTruth("document.getElementById('events').textContent.includes('killed by hand')");
+        browser.awaitTruth("document.getElementById('events').textContent.includes('killed manually')");
         browser.awaitTruth("document.getElementById('strip').dataset.marks.includes('kill')");
         browser.awaitTruth("document.querySelectorAll('.worker.w3 [aria-disabled=true]').length === 2");
     }
@@ -172,7 +172,7 @@ final class LivePageBrowserTest {
 
     private static void showsTheVerdict(Chromium browser) {
         browser.awaitTruth("document.querySelector('#verdict.passed') !== null");
-        assertThat(browser.text("#checks")).contains("ledger exact", "no overlap", "disturbed by hand");
+        assertThat(browser.text("#checks")).contains("ledger exact", "no overlap", "manual faults");
         assertThat(browser.text("#phase")).contains("all checks passed");
         browser.assertLegible();
     }

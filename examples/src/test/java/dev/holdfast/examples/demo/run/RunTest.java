@@ -60,7 +60,7 @@ final class RunTest {
         assertThat(result.passed()).isTrue();
         assertThat(result.verdict())
                 .extracting(Finding::name)
-                .contains("ledger exact", "totals exact", "tokens strictly growing", "no overlap");
+                .contains("ledger exact", "counters match ledger", "fencing tokens increase", "no overlap");
         assertThat(result.totals().accepted()).isPositive();
         assertThat(result.totals().rejected()).as("scarce stock").isPositive();
         assertThat(result.totals().duplicates()).isPositive();
@@ -87,15 +87,15 @@ final class RunTest {
         assertPassed(result);
         assertThat(result.workers()).extracting(LiveState.Worker::state).containsOnlyOnce("killed");
         assertThat(result.verdict())
-                .filteredOn(finding -> finding.name().equals("killed while holding"))
+                .filteredOn(finding -> finding.name().equals("lock holder killed"))
                 .hasSize(1);
         Finding totals = result.verdict().stream()
-                .filter(finding -> finding.name().equals("totals exact"))
+                .filter(finding -> finding.name().equals("counters match ledger"))
                 .findFirst()
                 .orElseThrow();
         assertThat(totals.details())
                 .as("orders in doubt by name")
-                .anyMatch(detail -> detail.contains("died over order O-"));
+                .anyMatch(detail -> detail.contains("died while processing order O-"));
     }
 
     @ParameterizedTest
@@ -123,7 +123,7 @@ final class RunTest {
         assertThat(result.totals().refused()).isPositive();
         assertThat(result.totals().losses()).isPositive();
         assertThat(result.verdict())
-                .filteredOn(finding -> finding.name().equals("late write refused"))
+                .filteredOn(finding -> finding.name().equals("stale write rejected"))
                 .hasSize(1);
     }
 }

@@ -69,7 +69,7 @@ final class WorkerFaultsTest {
         assertRefused(manualFaults.press("4/kill"), "there is no worker 4");
         assertThat(manualFaults.press("1/pause").done()).isTrue();
         awaits(state -> worker(state, 1).equals("paused"));
-        assertRefused(manualFaults.press("1/pause"), "worker 1 is paused already");
+        assertRefused(manualFaults.press("1/pause"), "worker 1 is already paused");
         double pausedAt = last.elapsed();
         long before = last.workers().get(0).totals().operations();
         awaits(state -> works(state, 2) && state.elapsed() > pausedAt + 2);
@@ -83,7 +83,7 @@ final class WorkerFaultsTest {
         assertRefused(manualFaults.press("2/resume"), "worker 2 is not running, but killed");
         assertThat(manualFaults.press("1/pause").done()).isTrue();
         assertThat(manualFaults.press("1/kill").done()).as("also a paused one").isTrue();
-        assertRefused(manualFaults.press("3/kill"), "worker 3 is the last one: somebody has to finish the orders");
+        assertRefused(manualFaults.press("3/kill"), "worker 3 is the last worker and has to finish the orders");
         assertThat(manualFaults.press("3/pause").done()).isTrue();
     }
 
@@ -94,10 +94,10 @@ final class WorkerFaultsTest {
     private static void assertDone(LiveState result) {
         assertThat(result.workers()).extracting(LiveState.Worker::state).containsExactly("killed", "killed", "done");
         Finding finding = result.verdict().stream()
-                .filter(one -> one.name().equals("disturbed by hand"))
+                .filter(one -> one.name().equals("manual faults"))
                 .findFirst()
                 .orElseThrow();
-        assertThat(finding.details()).hasSize(7).last().isEqualTo("worker 3 goes on, since the time is up");
+        assertThat(finding.details()).hasSize(7).last().isEqualTo("worker 3 resumed at the end of the run");
         List<LiveState.Event> events = result.events();
         assertThat(events).extracting(LiveState.Event::kind).contains("pause", "resume", "kill");
     }
@@ -112,7 +112,7 @@ final class WorkerFaultsTest {
         }
         Finding finding = new WorkerFaults(runState, null, null, 2_000).kill();
         assertThat(finding.passed()).isTrue();
-        assertThat(finding.text()).startsWith("left out");
+        assertThat(finding.text()).startsWith("skipped");
     }
 
     private LiveState execute(Run run) {

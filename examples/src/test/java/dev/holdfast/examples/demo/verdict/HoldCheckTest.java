@@ -59,9 +59,9 @@ final class HoldCheckTest {
     @Test
     void holdsOneAfterTheOtherPass() throws Exception {
         HoldCheck check = check(hold("A", 1, 0, 10_000), hold("A", 2, 12_000, 20_000), hold("B", 1, 5_000, 15_000));
-        assertThat(check.tokens()).isEqualTo(new Finding("tokens strictly growing", true, "3 holds of 2 locks"));
+        assertThat(check.tokens()).isEqualTo(new Finding("fencing tokens increase", true, "3 acquisitions of 2 locks"));
         assertThat(check.overlaps())
-                .isEqualTo(new Finding("no overlap", true, "3 holds of 2 locks, the closest two 2 us apart"));
+                .isEqualTo(new Finding("no overlap", true, "3 acquisitions of 2 locks, smallest gap 2 us"));
     }
 
     @Test
@@ -69,8 +69,7 @@ final class HoldCheckTest {
         Finding finding =
                 check(hold("A", 1, 0, 10_000), hold("A", 2, 9_000, 20_000)).overlaps();
         assertThat(finding.passed()).isFalse();
-        assertThat(finding.details())
-                .containsExactly("worker 1 thread 1 entered A 1 us before worker 1 thread 1 was out");
+        assertThat(finding.details()).containsExactly("worker 1 thread 1 entered A 1 us before worker 1 thread 1 left");
     }
 
     @Test
@@ -93,7 +92,7 @@ final class HoldCheckTest {
                         hold("A", 3, 20_000, 30_000))
                 .overlaps();
         assertThat(finding.passed()).isTrue();
-        assertThat(finding.text()).contains("1 beside one whose grant died with the primary");
+        assertThat(finding.text()).contains("1 overlapping a grant lost in the failover");
     }
 
     @Test
@@ -123,8 +122,8 @@ final class HoldCheckTest {
     void leaseThatWasOverBeforeItsHolderLookedHasNoOrder() throws Exception {
         HoldCheck check = check(hold("A", 8, 0, 50_000), hold("A", 7, 10_000, 10_000), hold("A", 9, 60_000, 70_000));
         assertThat(check.tokens())
-                .isEqualTo(new Finding(
-                        "tokens strictly growing", true, "3 holds of 1 lock, 1 over before it was entered"));
+                .isEqualTo(
+                        new Finding("fencing tokens increase", true, "3 acquisitions of 1 lock, 1 expired before use"));
         assertThat(check.overlaps().passed()).isTrue();
     }
 

@@ -49,19 +49,22 @@ final class LedgerCheckTest {
         client.book(new Entry(TWO, false, 2, 1, 1));
         assertThat(check())
                 .isEqualTo(new Finding(
-                        "ledger exact", true, "2 entries for 2 distinct orders, 2 balances against their entries"));
+                        "ledger exact",
+                        true,
+                        "2 entries for 2 distinct orders, 2 balances checked against the entries"));
     }
 
     @Test
     void lostOrderFails() throws SQLException {
         assertThat(check().passed()).isFalse();
-        assertThat(check().details()).containsExactly("order O-2 was dealt and is not in the ledger");
+        assertThat(check().details()).containsExactly("order O-2 was dispatched but is not in the ledger");
     }
 
     @Test
     void changedOrderFails() throws SQLException {
         client.book(new Entry(new Order("O-2", "A", "ink", 1, 501), false, 2, 1, 1));
-        assertThat(check().details()).containsExactly("order O-2 is in the ledger, but was not dealt like that");
+        assertThat(check().details())
+                .containsExactly("order O-2 is in the ledger, but does not match any dispatched order");
     }
 
     @Test

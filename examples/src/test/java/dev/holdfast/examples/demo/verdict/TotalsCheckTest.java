@@ -35,8 +35,7 @@ final class TotalsCheckTest {
     @Test
     void exactCountersPass() {
         assertThat(check(EXACT))
-                .isEqualTo(new Finding(
-                        "totals exact", true, "4 counters against the ledger, 1 order accepted and 1 rejected"));
+                .isEqualTo(new Finding("counters match ledger", true, "4 counters, 1 order accepted and 1 rejected"));
     }
 
     @Test
@@ -55,10 +54,11 @@ final class TotalsCheckTest {
     void differenceInDoubtIsNamedAndPasses() {
         Finding finding = check(with("stock:pen", 5), new Doubt("O-3", "stock:pen", -3));
         assertThat(finding.passed()).isTrue();
-        assertThat(finding.text()).endsWith("1 change in doubt");
-        assertThat(finding.details()).containsExactly("stock:pen is 5, the ledger says 8; in doubt: -3 by order O-3");
+        assertThat(finding.text()).endsWith("apart from 1 update with unknown outcome");
+        assertThat(finding.details())
+                .containsExactly("stock:pen is 5, the ledger says 8; explained by an unknown outcome: -3 by order O-3");
         assertThat(check(EXACT, new Doubt("O-3", "stock:pen", -3)).details())
-                .containsExactly("stock:pen is 8, the ledger says 8; in doubt: -3 by order O-3");
+                .containsExactly("stock:pen is 8, the ledger says 8; outcome was unknown: -3 by order O-3");
     }
 
     @Test
@@ -95,7 +95,8 @@ final class TotalsCheckTest {
         }
         assertThat(forgetting(entry, with("accepted", 0)).details())
                 .containsExactly(
-                        "accepted is 0, the ledger says 1: acknowledged by the primary just before it was killed");
+                        "accepted is 0, the ledger says 1; explained by updates that the killed primary had not "
+                                + "replicated");
         assertThat(forgetting(entry, with("stock:pen", 11)).passed()).isFalse();
         assertThat(forgetting(entry, with("stock:pen", 7)).passed()).isFalse();
         assertThat(forgetting(entry, with("rejected", 0)).passed()).isFalse();
@@ -125,7 +126,8 @@ final class TotalsCheckTest {
                 .as("known before")
                 .isFalse();
         assertThat(diedOver(2, EXACT).details())
-                .containsExactly("worker 3 died over order O-1 of account A, which was booked by worker 1 before");
+                .containsExactly(
+                        "worker 3 died while processing order O-1 of account A, which was booked by worker 1 earlier");
     }
 
     private static Finding diedOver(long token, Map<String, Long> observed) {

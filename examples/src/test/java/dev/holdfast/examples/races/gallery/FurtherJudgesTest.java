@@ -127,7 +127,7 @@ final class FurtherJudgesTest extends Courtroom {
         counter("run:killed-1-0").set(1);
         Verdict verdict = race.judge(here, new Tally(0, Map.of()));
         assertThat(verdict.wrong()).isEqualTo(1);
-        assertThat(verdict.finding()).endsWith("1 of these by the clerk who was killed");
+        assertThat(verdict.finding()).endsWith("1 of them by the killed worker");
     }
 
     @Test

@@ -28,7 +28,7 @@ final class JudgeTest extends Courtroom {
         Files.writeString(file("log"), "1/1/0 ... 3\n1/1/1 ..... 5\n1/2/0 .. 1/1/2 .... 4\n2/1/0 ...\n");
         Verdict verdict = judged(new FileAppend(), 5);
         assertThat(verdict.wrong()).isEqualTo(3);
-        assertThat(verdict.finding()).isEqualTo("2 whole records in the file, 2 torn");
+        assertThat(verdict.finding()).isEqualTo("2 intact records in the file, 2 torn");
     }
 
     @Test

@@ -146,7 +146,7 @@ final class RealTrackTest {
     void lateWritesAreRefusedAndCounted() throws Exception {
         Side side = track.run(() -> Gallery.race("paused-holder"), Code.REMEDY, Pressure.of(4, 3_000));
         assertThat(side.wrong()).isZero();
-        assertThat(side.finding()).matches(".* [1-9][0-9]* late writes refused");
+        assertThat(side.finding()).matches(".* [1-9][0-9]* stale writes rejected");
     }
 
     @Test
