@@ -1,6 +1,7 @@
 package dev.holdfast.lock.simulation;
 
 import dev.holdfast.lock.LeaseOptions;
+import dev.holdfast.lock.spi.Kind;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -19,7 +20,8 @@ final class PlainLockRule {
 
     private record Outage(long end, long nanos) {}
 
-    private record Waiter(SimulatedProcess process, String name) {}
+    /** The readers and the writers of one process wait separately. */
+    private record Waiter(SimulatedProcess process, String name, Kind kind) {}
 
     private final Simulation simulation;
     private final Map<SimulatedProcess, Deque<Outage>> outages = new HashMap<>();
@@ -71,9 +73,9 @@ final class PlainLockRule {
     }
 
     /** The server has granted the name to a waiter, who has to confirm that. */
-    void granted(SimulatedProcess process, String name) {
-        Waiter waiter = new Waiter(process, name);
-        if (!simulation.faults.mild() || !process.isWell(0) || outageWithin(process, simulation.longestLease()) > 0)
+    void granted(SimulatedProcess process, String name, Kind kind) {
+        Waiter waiter = new Waiter(process, name, kind);
+        if (!simulation.faults.mild() || !process.isWell(1) || outageWithin(process, simulation.longestLease()) > 0)
             unusedGrants.remove(waiter);
         else if (simulation.scenario != Scenario.ELECTION
                 && simulation.scenario != Scenario.SEVERAL
@@ -83,7 +85,7 @@ final class PlainLockRule {
 
     /** A caller of this process has stopped waiting. */
     void leaves(SimulatedProcess process, String name) {
-        unusedGrants.remove(new Waiter(process, name));
+        for (Kind kind : Kind.values()) unusedGrants.remove(new Waiter(process, name, kind));
     }
 
     /** After every event. */

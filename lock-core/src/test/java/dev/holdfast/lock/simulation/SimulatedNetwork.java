@@ -411,7 +411,7 @@ final class SimulatedNetwork implements LeaseStore {
 
         @Override
         public void granted(String name, OwnerId owner, long grant) {
-            simulation.plainLock.granted(process, name);
+            simulation.plainLock.granted(process, name, owner.mode().kind());
             simulation.checker.granted(name, owner, grant);
             simulation.eventCounts.count(Event.QUEUED_GRANT);
             if (deaf || chance(simulation.faults.lost())) {
