@@ -13,6 +13,7 @@ import dev.holdfast.lock.internal.Backoff;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.PlainLeaseStore;
+import dev.holdfast.lock.internal.SlowPolling;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.OwnerId;
@@ -34,8 +35,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li><b>Seeking</b>: the attempt wants a grant. After "busy" the owner is queued in the store, and a message reports the
- *     grant; the attempt also asks again, at least every second, so that a lost message costs no more than that. After a
- *     failure the attempt retries with a growing pause, until the client's patience is over.
+ *     grant; the attempt also asks again, at least every second, so that a lost message costs no more than that. Far back in
+ *     the queue it polls less often: see {@link SlowPolling}. After a failure the attempt retries with a growing pause,
+ *     until the client's patience is over.
  *   <li>{@link Securing}: the store has granted the name, and the replicas that the options require have to confirm the
  *     grant first. If they do not, the attempt seeks again.
  *   <li><b>Ended</b>: the attempt has become a {@link StoreLease}, or was abandoned and its owner is being released.
@@ -64,7 +66,7 @@ final class AcquireAttempt {
     /** How long a caller that does not want to wait does so for the answer of a client that may only retain the name. */
     private static final long IDLE_ANSWER = Duration.ofMillis(250).toNanos();
 
-    /** Longest time between two polls while the name is busy. */
+    /** Longest time between two polls while the name is busy, except far back in the queue. */
     private static final long LONGEST_PAUSE = Duration.ofSeconds(1).toNanos();
 
     /**
@@ -94,7 +96,7 @@ final class AcquireAttempt {
         /** Whether the answer may report a grant that has been revoked since. */
         private boolean grantMayBeRevoked;
 
-        /** The claim of the owner ahead, if the store has reported it; the reply may be older than that grant. */
+        /** The shortest time that the store has reported by {@link #isNext}, or zero; the reply may be older than that. */
         private Duration claimAhead = Duration.ZERO;
     }
 
@@ -147,6 +149,9 @@ final class AcquireAttempt {
     /** Whether the store has said "granted" or "busy" before. */
     private boolean hasAnswered;
 
+    /** When the last busy reply arrived, if it allowed slow polling; else null. */
+    private @Nullable Long slowSince;
+
     private StoreAnswers answers = StoreAnswers.NONE;
     private @Nullable Question inFlight;
     private @Nullable AskedAt firstSent;
@@ -181,9 +186,19 @@ final class AcquireAttempt {
         askNow(actions);
     }
 
-    /** Whether the store's last answer was that somebody else comes first. */
+    /** Whether the store's last answer was that somebody else comes first, and is recent enough to refuse a caller by. */
     boolean isBusy() {
-        return answers.isBusy() && !(state instanceof Securing);
+        return answers.isBusy() && !(state instanceof Securing) && !isStale();
+    }
+
+    /** Whether a slow poll's reply is so old that an outage since then would be reported as "not acquired". */
+    private boolean isStale() {
+        return slowSince != null && answers.isBusy() && client.time.nanos() - slowSince > LONGEST_PAUSE;
+    }
+
+    /** For a caller that the store's next reply is to settle: it must not wait for a slow poll. */
+    void refresh(List<Runnable> actions) {
+        if (inFlight == null && isStale()) askNow(actions);
     }
 
     /** The store's last answer, if that was a failure. */
@@ -305,7 +320,7 @@ final class AcquireAttempt {
         } else if (failure != null) failed(sent, Futures.cause(failure), actions);
         else if (reply instanceof Reply.Granted granted && !question.grantMayBeRevoked)
             answeredGranted(sent, granted, lease, actions);
-        else if (reply instanceof Reply.Busy busy) answeredBusy(question, busy, actions);
+        else if (reply instanceof Reply.Busy busy) answeredBusy(question, sent, busy, actions);
         else ask(actions);
     }
 
@@ -322,13 +337,15 @@ final class AcquireAttempt {
         }
     }
 
-    private void answeredBusy(Question question, Reply.Busy busy, List<Runnable> actions) {
+    private void answeredBusy(Question question, AskedAt sent, Reply.Busy busy, List<Runnable> actions) {
         boolean isFirst = !answers.wasBusy();
         answers = StoreAnswers.BUSY;
         // A smaller number shows that the reply is older than the grant.
         if (offered != 0 && busy.lastGrant() >= offered) missedClaim(actions);
         mayBeInStore |= busy.maybeIdle();
         long now = client.time.nanos();
+        boolean wasSlow = slowSince != null;
+        slowSince = SlowPolling.isAllowedBy(busy) ? now : null;
         for (AcquireRequest request : resource.waiting().answered(owner.mode(), now))
             if (!busy.maybeIdle() || !request.awaitIdle(now, IDLE_ANSWER))
                 resource.waiting().dismiss(request, actions, () -> request.result.complete(null));
@@ -336,6 +353,8 @@ final class AcquireAttempt {
         if (isFirst) beginWaiting(actions);
         // A caller that does not wait was not queued in the store. The waiting callers behind it have to be.
         if (question.askAgain || !mayBeInStore || nextOwner != null) ask(actions);
+        else if (slowSince != null && question.claimAhead.isZero())
+            timer = client.timers.at(SlowPolling.nextPoll(owner, sent.nanos(), !wasSlow), resource::poll);
         else {
             long pause = Math.min(pause(busy.remaining()), pause(question.claimAhead));
             timer = client.timers.at(
@@ -408,10 +427,12 @@ final class AcquireAttempt {
 
     /**
      * Asks when the claim of the owner ahead is over, unless a question is due before. A process that stood still when it
-     * was granted the name does not release it, and nobody reports that the claim has lapsed.
+     * was granted the name does not release it, and nobody reports that the claim has lapsed. The same notification
+     * ends slow polling when the owner has moved up to the front.
      */
     void isNext(Duration claim) {
-        if (inFlight != null) inFlight.claimAhead = claim;
+        if (inFlight != null && (inFlight.claimAhead.isZero() || claim.compareTo(inFlight.claimAhead) < 0))
+            inFlight.claimAhead = claim;
         if (inFlight != null || state != Phase.SEEKING || timer == null) return;
         long due = client.time.nanos() + pause(claim);
         if (due - timer.due() >= 0) return;

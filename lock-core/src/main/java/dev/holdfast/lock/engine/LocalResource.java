@@ -112,8 +112,9 @@ final class LocalResource {
             } else if (isBusy()) {
                 actions.add(() -> request.result.complete(null));
             } else {
-                // The store has not answered yet, or has failed: its next answer settles this request as well.
+                // The store has not answered lately, or has failed: its next answer settles this request as well.
                 waiting.add(request);
+                if (attempt != null) attempt.refresh(actions);
             }
             return true;
         });

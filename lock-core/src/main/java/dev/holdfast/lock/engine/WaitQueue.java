@@ -132,7 +132,10 @@ final class WaitQueue {
         Throwable failure = attempt == null ? null : attempt.failure();
         if (resource.isBusy()) dismiss(request, actions, () -> request.result.complete(null));
         else if (failure != null) dismiss(request, actions, () -> request.result.completeExceptionally(failure));
-        else request.overdue = true;
+        else {
+            request.overdue = true;
+            if (attempt != null) attempt.refresh(actions);
+        }
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.holdfast.lock.memory;
 
+import dev.holdfast.lock.internal.SlowPolling;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.spi.Standing;
@@ -97,6 +98,19 @@ final class NameRecord {
         return queue.isEmpty() ? null : queue.keySet().iterator().next();
     }
 
+    /** Whether the owner is queued behind the front. */
+    boolean isFarBack(OwnerId owner) {
+        return isQueued(owner)
+                && queue.keySet().stream().limit(SlowPolling.FRONT).noneMatch(owner::equals);
+    }
+
+    /** The last waiter of the front; null if the queue is shorter. */
+    @Nullable
+    OwnerId lastOfFront() {
+        if (queue.size() < SlowPolling.FRONT) return null;
+        return queue.keySet().stream().skip(SlowPolling.FRONT - 1).findFirst().orElseThrow();
+    }
+
     /**
      * Queues the owner behind all owners that arrived before it. A repeated call keeps the place. While the clock is behind
      * an earlier arrival, since it was set back, nobody knows who came when: then the place is the last one.
@@ -183,7 +197,6 @@ final class NameRecord {
     }
 
     void hold(OwnerId owner, long now, Duration lease, long number) {
-        dequeue(owner);
         long end = now + lease.toNanos();
         if (holders.isEmpty() || end - earliestExpiry < 0) earliestExpiry = end;
         if (holders.put(owner, new HolderLease(number, now, end)) == null)

@@ -1,6 +1,7 @@
 package dev.holdfast.lock.memory;
 
 import dev.holdfast.lock.SemaphoreSizeException;
+import dev.holdfast.lock.internal.SlowPolling;
 import dev.holdfast.lock.spi.GrantListener;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.OwnerId;
@@ -18,11 +19,17 @@ final class NameTransaction {
     /** A waiter that queued later than this polls in time for the end of an unconfirmed grant, without a notification. */
     private static final Duration JUST_NOW = Duration.ofMillis(50);
 
+    /** The longest poll interval at the front of a queue. */
+    private static final Duration FRONT_POLL = Duration.ofSeconds(1);
+
     private final InMemoryLeaseStore store;
     private final String name;
     private final NameRecord entry;
     private final List<Runnable> messages;
     private final long now;
+
+    /** Whether this operation has removed a waiter from the queue. */
+    private boolean hasMoved;
 
     NameTransaction(InMemoryLeaseStore store, String name, NameRecord entry, List<Runnable> messages) {
         this.store = store;
@@ -41,12 +48,41 @@ final class NameTransaction {
         grantQueue(owner, lease);
         if (entry.isHeldBy(owner)) return new Reply.Granted(entry.grant(owner));
         if (!entry.hasQueue() && entry.admits(owner)) return granted(owner, lease);
+        boolean slow = queue && mayPollSlowly(owner);
         // Whoever waits comes first, and the holder knows of it.
-        if (holder == null || (!queue && entry.hasQueue())) return busy();
+        if (holder == null || (!queue && entry.hasQueue())) return busy(slow, false);
         if (!queue) entry.enqueue(owner, now, Duration.ZERO);
         GrantListener listener = store.listenerOf(holder);
         if (listener != null) messages.add(() -> listener.wanted(name, holder, owner, queue));
-        return new Reply.Busy(entry.lastGrant(), entry.remaining(now), store.micros(), true);
+        return busy(slow, true);
+    }
+
+    /**
+     * A waiter whose request had to move the queue cannot rely on the front. Nothing else removes dead waiters while a lock is
+     * held: they could fill the front, and no live waiter would poll when the holder's lease expires.
+     */
+    private boolean mayPollSlowly(OwnerId owner) {
+        if (hasMoved || !entry.isFarBack(owner)) return false;
+        if (owner.mode().kind() != Kind.LOCK) return true;
+        for (OwnerId head = entry.head(); head != null && !head.equals(owner); head = entry.head()) {
+            if (!isDead(head, owner)) break;
+            dequeue(head);
+        }
+        return !hasMoved;
+    }
+
+    /** Removes a waiter, and notifies the one that moves up to the front. */
+    private void dequeue(OwnerId owner) {
+        if (!entry.isQueued(owner)) return;
+        entry.dequeue(owner);
+        hasMoved = true;
+        OwnerId last = entry.lastOfFront();
+        if (last == null) return;
+        GrantListener listener = store.listenerOf(last);
+        // A waiter that has just come gets no other notification, so it has to make the early first poll that it
+        // skipped.
+        Duration within = entry.hasWaited(last, now, JUST_NOW) ? FRONT_POLL : JUST_NOW;
+        if (listener != null) messages.add(() -> listener.isNext(name, last, within));
     }
 
     boolean renew(OwnerId owner, Duration lease) {
@@ -68,7 +104,7 @@ final class NameTransaction {
 
     boolean leave(OwnerId owner) {
         boolean held = entry.isHeldBy(owner);
-        entry.dequeue(owner);
+        dequeue(owner);
         entry.free(owner);
         // One that waited for permits, or to write, may have kept those behind it from going on.
         if (held || owner.mode().kind() != Kind.LOCK) grantQueue(owner);
@@ -85,14 +121,14 @@ final class NameTransaction {
         if (entry.isHeldBy(next)) return extended(next, lease);
         if (entry.isQueued(next)) {
             entry.enqueue(next, now, waited);
-            return busy();
+            return busy(entry.isFarBack(next), false);
         }
         if (!entry.isHeldBy(owner)) return new Reply.NotHolder();
         entry.free(owner);
         if (!entry.hasQueue()) return granted(next, lease);
         entry.enqueue(next, now, waited);
         grantQueue(next, lease);
-        return entry.isHeldBy(next) ? new Reply.Granted(entry.grant(next)) : busy();
+        return entry.isHeldBy(next) ? new Reply.Granted(entry.grant(next)) : busy(entry.isFarBack(next), false);
     }
 
     Reply convert(OwnerId owner, OwnerId next, Duration lease) {
@@ -153,7 +189,12 @@ final class NameTransaction {
     }
 
     private Reply busy() {
-        return new Reply.Busy(entry.lastGrant(), entry.remaining(now), store.micros());
+        return busy(false, false);
+    }
+
+    private Reply busy(boolean slow, boolean maybeIdle) {
+        return new Reply.Busy(
+                entry.lastGrant(), entry.remaining(now), slow ? SlowPolling.MARK : store.micros(), maybeIdle);
     }
 
     /**
@@ -194,17 +235,19 @@ final class NameTransaction {
             GrantListener listener = store.listenerOf(owner);
             boolean looksAtIt = owner.mode().kind() != Kind.LOCK || entry.admits(owner);
             if (entry.exceedsSize(owner) || (looksAtIt && !owner.equals(caller) && isDead(owner, caller))) {
-                entry.dequeue(owner);
+                dequeue(owner);
             } else if (!entry.admits(owner)) {
                 Duration unconfirmed = claim;
                 if (listener != null && unconfirmed != null && entry.hasWaited(owner, now, JUST_NOW))
                     messages.add(() -> listener.isNext(name, owner, unconfirmed));
                 return;
             } else if (owner.equals(caller)) {
+                dequeue(owner);
                 entry.hold(owner, now, lease, store.nextGrant());
             } else {
                 long grant = store.nextGrant();
                 Duration reserved = owner.claim();
+                dequeue(owner);
                 entry.hold(owner, now, reserved, grant);
                 if (claim == null || reserved.compareTo(claim) < 0) claim = reserved;
                 if (listener != null) messages.add(() -> listener.granted(name, owner, grant));

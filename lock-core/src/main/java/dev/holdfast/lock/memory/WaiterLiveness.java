@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects crashed waiters of one name, for a store that cannot tell which clients listen. A waiter that has not asked
- * for longer than {@link #SILENCE_LIMIT} is considered crashed; live ones ask at least every second.
+ * for longer than {@link #SILENCE_LIMIT} is considered crashed; live ones poll at least every 5.6 s.
  *
  * <p>Time is measured by a clock of its own. It follows the store's clock, but advances by {@link #LONGEST_TICK} at
  * most from one operation to the next, and never goes back. So no waiter is considered crashed because the store was

@@ -45,6 +45,9 @@ public interface GrantListener {
      * confirmed, nobody reports its end: a new request is worthwhile then. Need not be reported to an owner that has
      * waited for less than 50 ms. Does nothing unless overridden; the next regular request finds out as well.
      *
+     * <p>The stores of this library also call it when {@code owner} has moved up to the front of a long queue, with the time
+     * within which it should poll.
+     *
      * @param name the name that was granted
      * @param owner an owner of this client that waits
      * @param claim for how long the unconfirmed grant reserves the name, from now

@@ -20,7 +20,7 @@ public sealed interface Reply {
      * @param remaining the time until the present holder's lease ends unless it is renewed, or until an earlier moment
      *     at which a new request is worthwhile; zero if the store does not know
      * @param time the store's clock when it answered, in the microseconds that grant numbers are made from; 0 if the store
-     *     does not tell
+     *     does not tell. Negative values are reserved for the stores of this library
      * @param maybeIdle whether the holder's client may only {@linkplain OwnerId#isRetaining() retain} the name. If so, the
      *     owner is in the queue now even if it did not ask for that, and the answer of that client decides
      */

@@ -23,6 +23,8 @@ enum Event {
     QUEUED_GRANT,
     /** A queued client that has not asked for so long that it may be skipped. */
     SILENCE(LOCK, RETENTION, SEMAPHORE, READ_WRITE, SEVERAL, ELECTION),
+    /** A waiter was told that it is far back in its queue. */
+    SLOW_POLL(LOCK, RETENTION, SEMAPHORE, READ_WRITE, SEVERAL, ELECTION),
     /** Two callers hold one name at the same time, as permits and readers may. */
     HELD_TOGETHER(SEMAPHORE, READ_WRITE),
     MANY_PERMITS(SEMAPHORE),

@@ -4,6 +4,7 @@ import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.SemaphoreSizeException;
+import dev.holdfast.lock.internal.SlowPolling;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.spi.Reply;
@@ -257,6 +258,8 @@ final class InvariantChecker {
     }
 
     void answered(String name, OwnerId owner, Reply reply, boolean queue) {
+        if (reply instanceof Reply.Busy busy && SlowPolling.isAllowedBy(busy))
+            simulation.eventCounts.count(Event.SLOW_POLL);
         if (reply instanceof Reply.Granted granted) granted(name, owner, granted.grant());
         else if (reply instanceof Reply.Busy busy && (queue || busy.maybeIdle())) joins(name, owner, Duration.ZERO);
         else if (reply instanceof Reply.NotHolder) state(name).queue.leaves(owner);

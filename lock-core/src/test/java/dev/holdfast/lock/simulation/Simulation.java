@@ -42,6 +42,9 @@ final class Simulation {
     /** More events at one moment than this mean a busy loop. */
     private static final int BUSY = 100_000;
 
+    private static final int CROWD = 11;
+    private static final int CROWDED_EVERY = Integer.getInteger("holdfast.simulation.crowded", 10);
+
     final long seed;
     final Random random;
     final Scenario scenario;
@@ -140,7 +143,7 @@ final class Simulation {
 
     /** Runs the simulation to its end. Throws the first violation. */
     Simulation run() {
-        for (int i = 0; i < faults.processes(); i++) processes.add(new SimulatedProcess(this, "c" + i));
+        for (int i = 0; i < faults.processes() + crowd(); i++) processes.add(new SimulatedProcess(this, "c" + i));
         startFaults();
         runUntil(end);
         over = true;
@@ -151,6 +154,11 @@ final class Simulation {
         checkTheEnd();
         if (violation != null) throw violation;
         return this;
+    }
+
+    /** Additional processes, so that queues grow beyond their front: in every tenth run, unless it has a quorum. */
+    private int crowd() {
+        return scenario != Scenario.QUORUM && Math.floorMod(seed / 7, CROWDED_EVERY) == 0 ? CROWD : 0;
     }
 
     private void settle() {

@@ -12,8 +12,8 @@
 --
 -- returns  {1, grant, request}          owner holds the lock for the full lease
 --          {0, last grant, ms, time, retained, request} busy; last grant '0' if none is known; ms left to the holder, 0 if
---          unknown; the server's time, or 0; retained '1' if the holder's client may only keep the lock between two of its
---          callers, else '0'
+--          unknown; the server's time, or 0, or -1 as in waiter_front.lua; retained '1' if the holder's client may only keep the
+--          lock between two of its callers, else '0'
 --          The common answers are one text, with spaces between.
 --
 -- One script, because taking, numbering and queueing must not be seen half done. Repeated after a lost reply it
@@ -77,4 +77,6 @@ if client then
   local waits = ARGV[3] == '0' and ' 0 ' or ' 1 '
   send(string.match(KEYS[1], '^[^{]*') .. 'client:' .. client, 'wanted ' .. holder .. ' ' .. owner .. waits .. KEYS[1])
 end
-return {0, fence or '0', math.max(0, redis.call('PTTL', KEYS[1])), clock_now(), client and '1' or '0', ARGV[4]}
+-- A waiter that found the lock free, or dead waiters ahead, cannot rely on the front.
+local slow = holder and ARGV[3] ~= '0' and is_far_back(KEYS[3], owner) and not drop_dead(owner)
+return {0, fence or '0', math.max(0, redis.call('PTTL', KEYS[1])), slow and '-1' or clock_now(), client and '1' or '0', ARGV[4]}

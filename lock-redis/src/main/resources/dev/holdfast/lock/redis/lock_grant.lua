@@ -1,4 +1,5 @@
 -- lock_grant.lua: prelude of the lock's scripts, behind lock_mint.lua and waiter_asked.lua; queues owners, hands a lock on.
+--+ waiter_front.lua
 --
 -- KEYS[1]  lock     see lock_mint.lua
 -- KEYS[2]  fence
@@ -6,7 +7,7 @@
 -- KEYS[4]  asked    see waiter_asked.lua; only where PUBSUB does not count every subscriber there is
 -- ARGV     none of its own
 --
--- returns  nothing; defines join, quit, clock_now, tell_next, grant_head
+-- returns  nothing; defines join, quit, clock_now, tell_next, grant_head, drop_dead
 --
 -- An owner id is CLIENT:NUMBER:CLAIM. The claim, in ms, is how long a grant made by somebody else reserves the
 -- lock until its owner confirms it.
@@ -28,7 +29,9 @@ local function join(owner, waited)
 end
 
 local function quit(owner)
-  redis.call('ZREM', KEYS[3], owner)
+  if redis.call('ZREM', KEYS[3], owner) == 1 then
+    move_up(KEYS[1], KEYS[3])
+  end
   if KEYS[4] then
     forget(KEYS[4], KEYS[3], owner)
   end
@@ -63,6 +66,7 @@ local function grant_head(me, lease, at, asked)
   for _ = 1, 100 do
     local head = redis.call('ZPOPMIN', queue)[1]
     if not head then break end
+    move_up(lock, queue)
     local client, claim = string.match(head, '^([^:]*):%d+:(%d+)$')
     local silent = false
     if asked then
@@ -84,4 +88,18 @@ local function grant_head(me, lease, at, asked)
     end
   end
   redis.call('DEL', lock)
+end
+
+-- Removes dead waiters from the head of a held lock's queue, at most 100 and none behind me; returns whether there were any. Otherwise
+-- they could fill the front, and no live waiter would poll when the holder's lease expires.
+local function drop_dead(me)
+  local channels = string.match(KEYS[1], '^[^{]*') .. 'client:'
+  local clock = KEYS[4] and tick(KEYS[4])
+  for dropped = 0, 99 do
+    local head = redis.call('ZRANGE', KEYS[3], '0', '0')[1]
+    local dead = clock and is_silent(KEYS[4], head, clock) or not clock and is_gone(channels, string.match(head, '^[^:]*'))
+    if head == me or not dead then return dropped > 0 end
+    quit(head)
+  end
+  return true
 end

@@ -12,7 +12,8 @@
 -- ARGV[5]  request  number to give back
 --
 -- returns  {1, grant, request}          nobody else waited: next holds the lock for the full lease
---          {0, last grant, ms, time, request} next has its place; last grant '0' if none is known, ms left to the holder
+--          {0, last grant, ms, time, request} next has its place; last grant '0' if none is known, ms left to the holder;
+--                                       time as in lock_acquire.lua
 --          {2, request}                 owner did not hold the lock, next stands nowhere
 --
 -- One script, because next must queue before the lock is granted on. Repeated after a lost reply it finds next
@@ -43,4 +44,4 @@ elseif redis.call('ZSCORE', KEYS[3], next) then
 else
   return {2, ARGV[5]}
 end
-return {0, fence or '0', math.max(0, redis.call('PTTL', KEYS[1])), clock_now(), ARGV[5]}
+return {0, fence or '0', math.max(0, redis.call('PTTL', KEYS[1])), is_far_back(KEYS[3], next) and '-1' or clock_now(), ARGV[5]}

@@ -13,7 +13,8 @@
 -- ARGV[6]  request  number to give back
 --
 -- returns  {1, grant, sizes, request}   owner holds its place for the full lease; sizes is what to send as seen next time
---          {0, last grant, ms, time, sizes, request} busy; last grant '0' if none is known, ms until the first lease ends, 0 if unknown
+--          {0, last grant, ms, time, sizes, request} busy; last grant '0' if none is known, ms until the first lease ends, 0 if unknown;
+--                                       time is the server's, or -1 as in waiter_front.lua
 --          {3, size, request}           the semaphore never had the size that the owner's mode says, or has become smaller
 --                                       than what it wants; owner is not in the queue
 --
@@ -51,4 +52,6 @@ end
 if grant then
   return {1, grant, sizes(), ARGV[6]}
 end
-return {0, redis.call('GET', KEYS[2]) or '0', remaining(), string.format('%.0f', now), sizes(), ARGV[6]}
+-- A waiter whose request had to move the queue cannot rely on the front.
+local slow = ARGV[3] ~= '0' and not has_moved and is_far_back(queue, owner)
+return {0, redis.call('GET', KEYS[2]) or '0', remaining(), slow and '-1' or string.format('%.0f', now), sizes(), ARGV[6]}

@@ -1,4 +1,5 @@
 -- share_grant.lua: prelude behind lock_mint, share_lease and waiter_asked; who fits beside the holders, and who is next.
+--+ waiter_front.lua
 --
 -- KEYS[1]  holders  see share_lease.lua
 -- KEYS[2]  fence
@@ -8,14 +9,20 @@
 -- KEYS     then asked: see waiter_asked.lua. Where the size of a semaphore matters one more follows, see share_size.lua
 -- ARGV     the last but one is counts: 1 if PUBSUB counts every subscriber there is, 0 in a cluster
 --
--- returns  nothing; defines queue, asked, channels, join, quit, is_too_much, admits, grant_to, grant_queue, remaining
+-- returns  nothing; defines queue, asked, channels, join, quit, is_too_much, admits, grant_to, grant_queue, remaining, has_moved
 
 local queue, asked = KEYS[semaphore and 4 or 3], KEYS[semaphore and 5 or 4]
 local counts = ARGV[#ARGV - 1] == '1'
 local clock
 
+-- Whether this script has removed a waiter from the queue.
+local has_moved = false
+
 local function quit(owner)
-  redis.call('ZREM', queue, owner)
+  if redis.call('ZREM', queue, owner) == 1 then
+    has_moved = true
+    move_up(KEYS[1], queue)
+  end
   if redis.call('EXISTS', asked) == 1 then
     forget(asked, queue, owner)
   end

@@ -13,7 +13,8 @@
 -- ARGV[6]  request  number to give back
 --
 -- returns  {1, grant, request}          nobody came before it: next is a holder for the full lease
---          {0, last grant, ms, time, request} next has its place; last grant '0' if none is known, ms until the first lease ends
+--          {0, last grant, ms, time, request} next has its place; last grant '0' if none is known, ms until the first lease ends;
+--                                       time as in share_acquire.lua
 --          {2, request}                 owner was not a holder, next stands nowhere
 --
 -- One script, because next must queue before others are granted. Repeated after a lost reply it finds next among the
@@ -33,4 +34,5 @@ local grant = grant_queue(next, lease)
 if grant then
   return {1, grant, ARGV[6]}
 end
-return {0, redis.call('GET', KEYS[2]) or '0', remaining(), string.format('%.0f', now), ARGV[6]}
+local slow = is_far_back(queue, next)
+return {0, redis.call('GET', KEYS[2]) or '0', remaining(), slow and '-1' or string.format('%.0f', now), ARGV[6]}

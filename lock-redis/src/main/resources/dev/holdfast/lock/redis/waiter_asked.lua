@@ -8,7 +8,7 @@
 -- asked is a hash: of each owner id that waits the time at which it asked last, by a clock of this queue's own; that clock;
 -- and the server's time at its last step. All in ms. It expires 5 min after the last one asked.
 --
--- Who waits asks at least every second. Whoever has not for 6 s is taken for dead, and is passed over when it comes to stand
+-- A waiter polls at least every 5.6 s. Whoever has not for 6 s is taken for dead, and is passed over when it comes to stand
 -- first. It may live all the same, after a long pause: then its next question gives it a place at the end. The queue's clock
 -- goes with the server's, but no more than 2 s from one step to the next and never back. So nobody is silent because the
 -- server stood still, could not be reached by anybody, or had its clock set: it takes three questions or grants at least,

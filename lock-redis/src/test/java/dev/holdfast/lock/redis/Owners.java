@@ -4,7 +4,7 @@ import dev.holdfast.lock.spi.Mode;
 import dev.holdfast.lock.spi.OwnerId;
 import java.util.List;
 
-/** Three clients, and what each of them wants of a name. */
+/** Three clients or a crowd, and what each of them wants of a name. */
 @SuppressWarnings("ImmutableEnumChecker") // the list is unmodifiable
 enum Owners {
     LOCK(Mode.LOCK, Mode.LOCK, Mode.LOCK),
@@ -15,7 +15,14 @@ enum Owners {
     /** The first client may retain the lock. */
     RETAINED_LOCK(Mode.LOCK, Mode.LOCK, Mode.LOCK),
     WRITER_AND_READERS(Mode.WRITE, Mode.READ, Mode.READ),
-    PERMITS(Mode.permits(2, 2), Mode.permits(1, 2), Mode.permits(1, 2));
+    PERMITS(Mode.permits(2, 2), Mode.permits(1, 2), Mode.permits(1, 2)),
+
+    /** In a crowd the modes repeat, and the last three clients do not listen. */
+    CROWD_AT_A_LOCK(Mode.LOCK, Mode.LOCK),
+    CROWD_AT_A_READ_WRITE_LOCK(Mode.WRITE, Mode.READ, Mode.READ),
+    CROWD_AT_A_SEMAPHORE(Mode.permits(2, 2), Mode.permits(1, 2), Mode.permits(1, 2));
+
+    private static final int CROWD = 15;
 
     private final List<Mode> modes;
 
@@ -24,10 +31,15 @@ enum Owners {
     }
 
     int clients() {
-        return modes.size();
+        return isCrowd() ? CROWD : modes.size();
+    }
+
+    private boolean isCrowd() {
+        return name().startsWith("CROWD");
     }
 
     int listening() {
+        if (isCrowd()) return CROWD - 3;
         return this == LOCK_WITH_A_DEAD_CLIENT ? 2 : 3;
     }
 
@@ -52,7 +64,7 @@ enum Owners {
     }
 
     OwnerId owner(int client, int number) {
-        OwnerId owner = new OwnerId(client(client), number, StoreOperation.CLAIM, modes.get(client));
+        OwnerId owner = new OwnerId(client(client), number, StoreOperation.CLAIM, modes.get(client % modes.size()));
         return this == RETAINED_LOCK && client == 0 ? owner.retaining(true) : owner;
     }
 }

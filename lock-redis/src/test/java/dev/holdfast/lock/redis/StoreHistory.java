@@ -1,5 +1,6 @@
 package dev.holdfast.lock.redis;
 
+import dev.holdfast.lock.internal.SlowPolling;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.spi.Reply;
 import java.time.Duration;
@@ -58,7 +59,7 @@ final class StoreHistory {
         if (answer instanceof Reply.Granted granted) return "granted" + rank(granted.grant(), numbers);
         if (!(answer instanceof Reply.Busy busy)) return answer.toString();
         return "busy" + rank(busy.lastGrant(), numbers) + " for " + length(busy.remaining())
-                + (busy.maybeIdle() ? ", perhaps idle" : "");
+                + (busy.maybeIdle() ? ", perhaps idle" : "") + (SlowPolling.isAllowedBy(busy) ? ", far back" : "");
     }
 
     private static String rank(long number, NavigableSet<Long> numbers) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.holdfast.lock.spi.GrantListener;
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.spi.OwnerId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -84,6 +85,12 @@ final class StoreRecorder {
         @Override
         public void granted(String name, OwnerId owner, long grant) {
             history(name).heard(client, "granted ", owner, grant);
+        }
+
+        /** Only the move to the front: whether a claim is reported, and which time, depends on the speed of the test. */
+        @Override
+        public void isNext(String name, OwnerId owner, Duration claim) {
+            if (claim.compareTo(Duration.ofSeconds(1)) <= 0) history(name).heard(client, "at the front ", owner, 0);
         }
 
         @Override

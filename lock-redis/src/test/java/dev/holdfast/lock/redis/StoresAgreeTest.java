@@ -10,7 +10,9 @@ import dev.holdfast.redis.testing.ClientLibrary;
 import dev.holdfast.redis.testing.RedisServer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -30,21 +32,49 @@ class StoresAgreeTest {
     private static final int BATCH = 2000;
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "CROWD.*")
     void everyShortSequenceIsAnsweredAlike(Owners owners) throws InterruptedException {
+        int length = LENGTH > 0 ? LENGTH : owners.usualOperations();
+        List<List<Step>> sequences = sequences(owners, length);
+        runOnBoth(owners, sequences);
+        System.out.printf("%s: all %d sequences of %d operations%n", owners, sequences.size(), length);
+    }
+
+    /** All clients queue in random order. Then they poll, leave, yield and let their leases expire. */
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "CROWD.*")
+    void longQueuesAreAnsweredAlike(Owners owners) throws InterruptedException {
+        Random random = new Random(1);
+        StoreOperation[] operations = StoreOperation.values();
+        List<List<Step>> sequences = new ArrayList<>();
+        for (int i = 0; i < 150; i++) {
+            List<Step> steps = new ArrayList<>();
+            for (int client = 0; client < owners.clients(); client++)
+                steps.add(new Step(client, StoreOperation.ACQUIRE));
+            Collections.shuffle(steps, random);
+            for (int more = 0; more < 12; more++) {
+                // Mostly one of the first, since most operations need the holder.
+                int client = steps.get(random.nextInt(random.nextBoolean() ? 2 : owners.clients()))
+                        .client();
+                steps.add(new Step(client, operations[random.nextInt(operations.length)]));
+                steps.add(new Step(random.nextInt(owners.clients()), StoreOperation.ACQUIRE));
+            }
+            sequences.add(steps);
+        }
+        runOnBoth(owners, sequences);
+    }
+
+    private static void runOnBoth(Owners owners, List<List<Step>> sequences) throws InterruptedException {
         VirtualTime time = new VirtualTime();
         try (LeaseStore memory = new InMemoryLeaseStore(time);
                 LeaseStore redis = RedisLeaseStore.owning(
                         ClientLibrary.chosen().connect(RedisServer.shared().uri()))) {
             StoreRecorder expected = new StoreRecorder(memory, owners, () -> time.advance(Duration.ofMillis(3)));
             StoreRecorder actual = new StoreRecorder(redis, owners, StoresAgreeTest::threeMillisPass);
-            int length = LENGTH > 0 ? LENGTH : owners.usualOperations();
-            List<List<Step>> sequences = sequences(owners, length);
             for (int i = 0; i < sequences.size(); i += BATCH) {
                 List<List<Step>> batch = sequences.subList(i, Math.min(sequences.size(), i + BATCH));
                 compare(batch, owners, expected.run(batch), actual.run(batch));
             }
-            System.out.printf("%s: all %d sequences of %d operations%n", owners, sequences.size(), length);
         }
     }
 

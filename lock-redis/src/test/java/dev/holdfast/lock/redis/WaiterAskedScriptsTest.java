@@ -65,12 +65,9 @@ class WaiterAskedScriptsTest extends ScriptsOnServer {
     @Test
     void theLockIsFreeWhenAllWaitersAreSilent() {
         asks(a);
-        for (int i = 0; i < 150; i++) {
-            OwnerId gone = owner("gone" + i, 1);
-            asks(gone);
-            silence(ASKED, gone);
-        }
+        for (int i = 0; i < 150; i++) asks(owner("gone" + i, 1));
         asks(b);
+        for (int i = 0; i < 150; i++) silence(ASKED, owner("gone" + i, 1));
         assertThat(leaves(a)).isTrue();
         assertThat(holder()).isEqualTo("(nil)");
         assertThat(asks(b)).isInstanceOf(Reply.Granted.class);
