@@ -1,6 +1,7 @@
 package dev.holdfast.bench.migration;
 
-import dev.holdfast.Holdfast;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.holdfast.counter.rate.Decision;
 import dev.holdfast.counter.rate.RateLimit;
 import dev.holdfast.counter.rate.RateLimiter;
@@ -15,18 +16,17 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /** Each call of Bucket4j beside its counterpart: the rows of {@code docs/migration.md}, in its order. */
-final class FromBucket4j implements AutoCloseable {
+final class FromBucket4j extends Application {
 
     private final RedisClient redis;
     private final ProxyManager<String> buckets;
-    private final Holdfast holdfast;
 
     FromBucket4j(String uri) {
+        super(uri);
         redis = RedisClient.create(uri);
         buckets = Bucket4jLettuce.casBasedBuilder(redis)
                 .build()
                 .withMapper((String name) -> name.getBytes(StandardCharsets.UTF_8));
-        holdfast = Holdfast.connect(uri);
     }
 
     void a1Limit() throws InterruptedException {
@@ -73,13 +73,16 @@ final class FromBucket4j implements AutoCloseable {
         // to
         // end
         if (wait < 0 || pause.isNegative()) throw new AssertionError();
+        // The rate above refills too fast to show that it is shared.
+        RateLimit slow = RateLimit.of(1, Duration.ofHours(1)).withBurst(2);
+        assertThat(holdfast.rateLimiter("mail:bob", slow).tryAcquire().admitted())
+                .isEqualTo(round != Round.RESTARTS);
     }
 
     private void send() {}
 
     @Override
-    public void close() {
-        holdfast.close();
+    void closeOldLibrary() {
         redis.shutdown();
     }
 }

@@ -1,6 +1,7 @@
 package dev.holdfast.bench.migration;
 
-import dev.holdfast.Holdfast;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseOptions;
 import io.lettuce.core.RedisClient;
@@ -14,22 +15,21 @@ import java.util.Optional;
 import java.util.UUID;
 
 /** Hand-made locks and counters beside their counterparts: the rows of {@code docs/migration.md}, in its order. */
-final class FromCommands implements AutoCloseable {
+final class FromCommands extends Application {
 
     private static final String COMPARE_AND_DELETE =
             "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL', KEYS[1]) or 0";
 
     private final RedisClient client;
     private final RedisCommands<String, String> redis;
-    private final Holdfast holdfast;
 
     final List<Long> numbers = new ArrayList<>();
     int sent;
 
     FromCommands(String uri) {
+        super(uri);
         client = RedisClient.create(uri);
         redis = client.connect().sync();
-        holdfast = Holdfast.connect(uri);
     }
 
     private void send() {
@@ -43,15 +43,24 @@ final class FromCommands implements AutoCloseable {
     void a1Lock() {
         String key = "lock:order:42";
         String id = UUID.randomUUID().toString();
+        Attempt plain = client -> client.plainLock(key).tryAcquire();
         Optional<Lease> lease;
+        // In another database the hand-made lock leaves the key to Holdfast.
+        if (round != Round.FIRST_INSTANCE) redis.select(1);
         // from
         redis.set(key, id, SetArgs.Builder.nx().px(30_000));
         // to
         lease = holdfast.plainLock(key).tryAcquire();
+        // end
+        assertThat(lease.isPresent()).isEqualTo(round != Round.FIRST_INSTANCE);
+        assertHeld(plain);
         // from
         redis.eval(COMPARE_AND_DELETE, ScriptOutputType.INTEGER, new String[] {key}, id);
         // to
         lease.ifPresent(Lease::close);
+        // end
+        assertFree(plain);
+        redis.select(0);
     }
 
     void a2Once() {
@@ -65,6 +74,8 @@ final class FromCommands implements AutoCloseable {
                 .tryAcquire()
                 .map(Lease::release)
                 .isPresent()) send();
+        // end
+        assertKept(client -> client.plainLock(key).tryAcquire());
     }
 
     void b1Counter() {
@@ -72,11 +83,12 @@ final class FromCommands implements AutoCloseable {
         order(redis.incr("orders"));
         // to
         order(holdfast.plainCounter("orders").increment());
+        // end
+        assertThat(numbers).doesNotHaveDuplicates();
     }
 
     @Override
-    public void close() {
-        holdfast.close();
+    void closeOldLibrary() {
         client.shutdown();
     }
 }

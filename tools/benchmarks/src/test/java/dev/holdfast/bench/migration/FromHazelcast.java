@@ -1,5 +1,7 @@
 package dev.holdfast.bench.migration;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.hazelcast.config.Config;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
@@ -8,7 +10,6 @@ import com.hazelcast.cp.IAtomicLong;
 import com.hazelcast.cp.ICountDownLatch;
 import com.hazelcast.cp.ISemaphore;
 import com.hazelcast.cp.lock.FencedLock;
-import dev.holdfast.Holdfast;
 import dev.holdfast.counter.AtomicCounter;
 import dev.holdfast.lock.DistributedLock;
 import dev.holdfast.lock.DistributedSemaphore;
@@ -19,13 +20,13 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** Each call of Hazelcast's CP subsystem beside its counterpart: the rows of {@code docs/migration.md}, in its order. */
-final class FromHazelcast implements AutoCloseable {
+final class FromHazelcast extends Application {
 
     private final HazelcastInstance hazelcast;
     private final CPSubsystem cp;
-    private final Holdfast holdfast;
 
     FromHazelcast(String uri) {
+        super(uri);
         // A member of its own, which talks to nobody.
         Config config = new Config()
                 .setProperty("hazelcast.phone.home.enabled", "false")
@@ -36,7 +37,6 @@ final class FromHazelcast implements AutoCloseable {
         config.getNetworkConfig().getJoin().getAutoDetectionConfig().setEnabled(false);
         hazelcast = Hazelcast.newHazelcastInstance(config);
         cp = hazelcast.getCPSubsystem();
-        holdfast = Holdfast.connect(uri);
     }
 
     void a1Lock() throws InterruptedException {
@@ -50,14 +50,22 @@ final class FromHazelcast implements AutoCloseable {
         write(fence);
         // to
         write(lease.fencingToken());
+        // end
+        assertIncreases("token", lease.fencingToken());
+        assertHeld(STOCK);
+        ours = holdfast.lock("stock");
         // from
         theirs.unlock();
         // to
         lease.release();
+        // end
+        assertFree(STOCK);
         // from
         if (theirs.tryLock(3, TimeUnit.SECONDS)) theirs.unlock();
         // to
         ours.tryAcquire(Duration.ofSeconds(3)).ifPresent(LockLease::close);
+        // end
+        assertFree(STOCK);
     }
 
     void a2Others() throws InterruptedException {
@@ -65,9 +73,10 @@ final class FromHazelcast implements AutoCloseable {
         DistributedSemaphore gateway;
         PermitLease lease;
         IAtomicLong views = cp.getAtomicLong("views");
-        AtomicCounter counter = holdfast.counter("views");
+        AtomicCounter counter;
         ICountDownLatch latch = cp.getCountDownLatch("ready");
         DistributedLatch ready;
+        Attempt allPermits = client -> client.semaphore("gateway", 8).tryAcquire(8);
         // from
         permits.init(8);
         // to
@@ -76,23 +85,33 @@ final class FromHazelcast implements AutoCloseable {
         permits.acquire();
         // to
         lease = gateway.acquire();
+        // end
+        assertHeld(allPermits);
         // from
         permits.release();
         // to
         lease.release();
+        // end
+        assertFree(allPermits);
+        counter = holdfast.counter("views");
         // from
         views.incrementAndGet();
         // to
         counter.increment();
+        // end
+        assertInEachRound(other.counter("views").get(), 1, 2, 3);
         // from
         latch.trySetCount(1);
         // to
         ready = holdfast.latch("ready", 1);
+        // end
+        assertInEachRound(ready.count(), 1, 0, 0);
         // from
         latch.countDown();
         // to
         ready.countDown("worker-1");
         // end
+        assertThat(other.latch("ready", 1).count()).isZero();
         if (!latch.await(1, TimeUnit.SECONDS)) throw new AssertionError();
     }
 
@@ -101,8 +120,7 @@ final class FromHazelcast implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        holdfast.close();
+    void closeOldLibrary() {
         hazelcast.shutdown();
     }
 }

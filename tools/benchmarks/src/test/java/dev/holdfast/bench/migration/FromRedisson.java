@@ -1,6 +1,7 @@
 package dev.holdfast.bench.migration;
 
-import dev.holdfast.Holdfast;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.holdfast.counter.AtomicCounter;
 import dev.holdfast.counter.id.IdSequence;
 import dev.holdfast.counter.rate.RateLimit;
@@ -10,11 +11,14 @@ import dev.holdfast.lock.DistributedSemaphore;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LeaseOptions.Renewal;
 import dev.holdfast.lock.LockLease;
+import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.MultiLease;
 import dev.holdfast.lock.PermitLease;
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.meeting.DistributedLatch;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import org.redisson.Redisson;
@@ -31,22 +35,27 @@ import org.redisson.config.Config;
 
 /** Each call of Redisson beside its counterpart: the rows of {@code docs/migration.md}, in its order. */
 @SuppressWarnings("try") // some leases are only held
-final class FromRedisson implements AutoCloseable {
+final class FromRedisson extends Application {
 
     private final RedissonClient redisson;
-    private final Holdfast holdfast;
     private final RLock theirs;
-    private final DistributedLock ours;
+    private final Set<Long> ids = new HashSet<>();
+    private DistributedLock ours;
 
     /** How often either library has let {@link #send} or {@link #sell} run. */
     int done;
 
     FromRedisson(String uri) {
+        super(uri);
         Config config = new Config();
         config.useSingleServer().setAddress(uri).setConnectionMinimumIdleSize(1);
         redisson = Redisson.create(config);
-        holdfast = Holdfast.connect(uri);
         theirs = redisson.getLock("stock");
+        ours = holdfast.lock("stock");
+    }
+
+    @Override
+    void clientChanged() {
         ours = holdfast.lock("stock");
     }
 
@@ -60,8 +69,9 @@ final class FromRedisson implements AutoCloseable {
         done++;
     }
 
-    private static void write(long token) {
-        work();
+    private void write(long token) {
+        assertIncreases("token", token);
+        assertHeld(STOCK);
     }
 
     void a1Hold() throws InterruptedException {
@@ -80,17 +90,29 @@ final class FromRedisson implements AutoCloseable {
         Lock lock = redisson.getLock("stock");
         // to
         Lock same = holdfast.lock("stock").asJavaLock();
+        // end
+        assertFree(STOCK);
+        same.lock();
+        assertThat(same.tryLock()).isTrue();
+        same.unlock();
+        assertHeld(STOCK);
+        if (round != Round.RESTARTS) same.unlock();
     }
 
     void a2Try() throws InterruptedException {
+        LockLease elsewhere = other.lock("stock").acquire();
         // from
         if (theirs.tryLock()) theirs.unlock();
         // to
         ours.tryAcquire().ifPresent(LockLease::close);
+        // end
+        elsewhere.close();
         // from
         if (theirs.tryLock(3, TimeUnit.SECONDS)) theirs.unlock();
         // to
         ours.tryAcquire(Duration.ofSeconds(3)).ifPresent(LockLease::close);
+        // end
+        assertFree(STOCK);
     }
 
     void a3LeaseTime() throws InterruptedException {
@@ -104,10 +126,15 @@ final class FromRedisson implements AutoCloseable {
         theirs.remainTimeToLive();
         // to
         lease.remaining();
+        // end
+        assertThat(lease.remaining()).isLessThanOrEqualTo(Duration.ofSeconds(10));
+        assertHeld(STOCK);
         // from
         theirs.unlock();
         // to
         lease.release();
+        // end
+        assertFree(STOCK);
     }
 
     void a3WaitAndLeaseTime() throws InterruptedException {
@@ -118,10 +145,14 @@ final class FromRedisson implements AutoCloseable {
         if (ours.withOptions(options.withDuration(Duration.ofSeconds(10)))
                 .asJavaLock()
                 .tryLock(3, TimeUnit.SECONDS)) work();
+        // end
+        assertHeld(STOCK);
         // from
         if (theirs.isHeldByCurrentThread()) theirs.unlock();
         // to
         if (ours.currentLease().isPresent()) ours.asJavaLock().unlock();
+        // end
+        assertFree(STOCK);
     }
 
     void a3Once() throws InterruptedException {
@@ -130,21 +161,34 @@ final class FromRedisson implements AutoCloseable {
         if (redisson.getLock("sent").tryLock(0, 1, TimeUnit.HOURS)) send();
         // to
         if (holdfast.lock("sent", hour).tryAcquire().map(LockLease::release).isPresent()) send();
+        // end
+        assertKept(client -> client.lock("sent").tryAcquire());
     }
 
-    void a4Async() {
+    void a4Async() throws InterruptedException {
+        LockLease elsewhere = other.lock("stock").acquire();
         // from
         theirs.lockAsync().thenRun(() -> work());
         // to
         ours.acquireAsync().thenAccept(lease -> lease.releaseAsync());
+        // end
+        awaitThat(() ->
+                !other.inspector().inspect(Subject.lock("stock")).waiters().isEmpty());
+        elsewhere.close();
+        elsewhere = other.lock("stock").tryAcquire(Duration.ofSeconds(20)).orElseThrow();
         // from
         theirs.isLocked();
         // to
         holdfast.inspector().isHeld(Subject.lock("stock"));
+        // end
+        assertThat(holdfast.inspector().isHeld(Subject.lock("stock"))).isTrue();
         // from
         theirs.forceUnlock();
         // to
         holdfast.inspector().forceRelease(Subject.lock("stock"), "operator");
+        // end
+        assertThat(elsewhere.whenLost().toCompletableFuture().join()).isEqualTo(LossCause.REVOKED);
+        assertFree(STOCK);
     }
 
     void a5Fenced() throws InterruptedException {
@@ -155,6 +199,7 @@ final class FromRedisson implements AutoCloseable {
         // to
         lease.fencingToken();
         // end
+        assertIncreases("token", lease.fencingToken());
         lease.close();
         fenced.unlock();
     }
@@ -168,6 +213,8 @@ final class FromRedisson implements AutoCloseable {
         // to
         both = holdfast.all("a", "b").acquire();
         // end
+        assertThat(other.lock("a").tryAcquire()).isEmpty();
+        assertHeld(client -> client.lock("b").tryAcquire());
         both.close();
         a.unlock();
         b.unlock();
@@ -180,6 +227,8 @@ final class FromRedisson implements AutoCloseable {
         // to
         lease = holdfast.readWriteLock("prices").readLock().acquire();
         // end
+        other.readWriteLock("prices").readLock().tryAcquire().orElseThrow().close();
+        assertHeld(client -> client.readWriteLock("prices").writeLock().tryAcquire());
         lease.close();
         redisson.getReadWriteLock("prices").readLock().unlock();
     }
@@ -196,6 +245,9 @@ final class FromRedisson implements AutoCloseable {
         permits.acquire(2);
         // to
         lease = gateway.acquire(2);
+        // end
+        assertHeld(client -> client.semaphore("gateway", 8).tryAcquire(7));
+        gateway = holdfast.semaphore("gateway", 8);
         // from
         permits.release(2);
         // to
@@ -204,6 +256,12 @@ final class FromRedisson implements AutoCloseable {
         permits.addPermits(4);
         // to
         gateway.resize(12);
+        // end
+        assertFree(client -> client.semaphore("gateway", 12).tryAcquire(12));
+        assertThat(other.semaphore("gateway", 8).availablePermits())
+                .as("for an instance that names the old size")
+                .isEqualTo(12);
+        gateway.resize(8);
     }
 
     void b2Stock() {
@@ -225,6 +283,8 @@ final class FromRedisson implements AutoCloseable {
         latch.trySetCount(1);
         // to
         ready = holdfast.latch("ready", 1);
+        // end
+        assertInEachRound(ready.count(), 1, 0, 0);
         // from
         latch.countDown();
         // to
@@ -233,6 +293,8 @@ final class FromRedisson implements AutoCloseable {
         latch.await();
         // to
         ready.await();
+        // end
+        assertThat(other.latch("ready", 1).count()).isZero();
     }
 
     void c1Rate() {
@@ -246,6 +308,17 @@ final class FromRedisson implements AutoCloseable {
         limiter.tryAcquire();
         // to
         mail.tryAcquire().admitted();
+        // end
+        // A rate of a second refills too fast to show that it is shared.
+        assertInEachRound(
+                holdfast.rateLimiter("hourly", RateLimit.of(2, Duration.ofHours(2)))
+                                .tryAcquire()
+                                .admitted()
+                        ? 1
+                        : 0,
+                1,
+                1,
+                0);
     }
 
     void c2Counter() {
@@ -263,6 +336,8 @@ final class FromRedisson implements AutoCloseable {
         views.addAndGet(5);
         // to
         counter.add(5);
+        // end
+        assertInEachRound(other.plainCounter("views").get(), 12, 13, 13);
         // from
         views.compareAndSet(6, 0);
         // to
@@ -275,6 +350,8 @@ final class FromRedisson implements AutoCloseable {
         views.expire(Duration.ofHours(1));
         // to
         counter.expireAfter(Duration.ofHours(1));
+        // end
+        assertThat(other.plainCounter("views").get()).isOne();
     }
 
     void c3Ids() {
@@ -285,11 +362,13 @@ final class FromRedisson implements AutoCloseable {
         generator.nextId();
         // to
         orders.next();
+        // end
+        assertThat(ids.add(orders.next())).isTrue();
+        assertThat(ids.add(other.ids("orders").next())).isTrue();
     }
 
     @Override
-    public void close() {
-        holdfast.close();
+    void closeOldLibrary() {
         redisson.shutdown();
     }
 }

@@ -1,9 +1,11 @@
 package dev.holdfast.bench.migration;
 
-import dev.holdfast.Holdfast;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LeaseOptions.Renewal;
 import dev.holdfast.lock.LockLease;
+import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.schedule.RunOnce;
 import io.lettuce.core.RedisURI;
 import java.time.Duration;
@@ -17,22 +19,22 @@ import net.javacrumbs.shedlock.provider.redis.spring.RedisLockProvider;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /** Each call of ShedLock beside its counterpart: the rows of {@code docs/migration.md}, in its order. */
-final class FromShedLock implements AutoCloseable {
+final class FromShedLock extends Application {
 
     private final LettuceConnectionFactory connections;
-    private final Holdfast holdfast;
     private final LockProvider provider;
-    private final Runnable job = () -> {};
+    private int runs;
+    private final Runnable job = () -> runs++;
     private final Duration atMost = Duration.ofMinutes(10);
-    private final Duration atLeast = Duration.ofMillis(5);
+    private final Duration atLeast = Duration.ofMinutes(5);
 
     FromShedLock(String uri) {
+        super(uri);
         connections =
                 new LettuceConnectionFactory(LettuceConnectionFactory.createRedisConfiguration(RedisURI.create(uri)));
         connections.afterPropertiesSet();
         connections.start();
         provider = new RedisLockProvider.Builder(connections).safeUpdate(true).build();
-        holdfast = Holdfast.connect(uri);
     }
 
     void a1Job() {
@@ -43,10 +45,12 @@ final class FromShedLock implements AutoCloseable {
         executor.executeWithLock(job, settings);
         // to
         report.minimumHold(atLeast).build().asRunnable(job).run();
+        // end
+        assertThat(runs).as("once by each library, in all rounds together").isEqualTo(2);
     }
 
     void a2Lock() {
-        LockConfiguration settings = new LockConfiguration(Instant.now(), "import", atMost, atLeast);
+        LockConfiguration settings = new LockConfiguration(Instant.now(), "import-" + round, atMost, atLeast);
         LeaseOptions options = LeaseOptions.defaults()
                 .withDuration(atMost)
                 .withRenewal(Renewal.MANUAL)
@@ -61,15 +65,19 @@ final class FromShedLock implements AutoCloseable {
         lock = lock.extend(atMost, atLeast).orElseThrow();
         // to
         lease.renew();
+        // end
+        assertThat(other.lock("job:import").tryAcquire()).isEmpty();
         // from
         lock.unlock();
         // to
         lease.release();
+        // end
+        assertKept(client -> client.lock("job:import").tryAcquire());
+        holdfast.inspector().forceRelease(Subject.lock("job:import"), "the next round");
     }
 
     @Override
-    public void close() {
-        holdfast.close();
+    void closeOldLibrary() {
         connections.destroy();
     }
 }

@@ -1,6 +1,7 @@
 package dev.holdfast.bench.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.holdfast.rig.LocalRedis;
 import java.io.IOException;
@@ -92,15 +93,21 @@ final class MigrationPageTest {
                 FromBucket4j.class,
                 FromHazelcast.class
             })
-    void eachPairRuns(Class<?> library) throws Exception {
-        try (AutoCloseable both =
-                (AutoCloseable) library.getDeclaredConstructor(String.class).newInstance(server.uri())) {
+    void eachPairRunsOnTwoInstancesAndAcrossARestart(Class<? extends Application> library) throws Exception {
+        server.command("FLUSHALL");
+        try (Application both = library.getDeclaredConstructor(String.class).newInstance(server.uri())) {
             List<Method> pairs = Arrays.stream(library.getDeclaredMethods())
                     .filter(method -> method.getName().matches("[a-z]\\d\\w+"))
                     .sorted(Comparator.comparing(Method::getName))
                     .toList();
             assertThat(pairs).isNotEmpty();
-            for (Method pair : pairs) pair.invoke(both);
+            for (Application.Round round : Application.Round.values()) {
+                both.begin(round);
+                for (Method pair : pairs)
+                    assertThatCode(() -> pair.invoke(both))
+                            .as(pair.getName() + ", " + round)
+                            .doesNotThrowAnyException();
+            }
         }
     }
 

@@ -221,10 +221,7 @@ final class RollingUpgradeTest {
                 assertThat(restarted.done).isZero();
                 for (FromRedisson each : List.of(restarted, second, restarted, second)) each.b2Stock();
                 sold += restarted.done + second.done;
-                for (FromRedisson each : List.of(restarted, second)) {
-                    each.a3WaitAndLeaseTime();
-                    each.c2Counter();
-                }
+                for (FromRedisson each : List.of(restarted, second)) each.a3WaitAndLeaseTime();
             }
         }
         assertThat(sold).as("5 by each library").isEqualTo(10);
