@@ -10,6 +10,7 @@ import jakarta.servlet.ServletResponse;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -29,6 +30,8 @@ final class LastingAsyncContext implements AsyncContext {
     /** For a request without a timeout: the servlet API's default. */
     private static final long DEFAULT_WAIT_MILLIS = 30_000;
 
+    private static final long ERROR_WAIT_MILLIS = 2_000;
+
     private final AsyncContext context;
     private final RecordedResponse response;
 
@@ -37,6 +40,8 @@ final class LastingAsyncContext implements AsyncContext {
 
     /** The dispatch, handed to the thread that waits in {@code onError}. Only that one may still use the context. */
     private final CompletableFuture<Runnable> ending = new CompletableFuture<>();
+
+    private final CountDownLatch errorReported = new CountDownLatch(1);
 
     private volatile boolean errorHidden = true;
 
@@ -47,7 +52,18 @@ final class LastingAsyncContext implements AsyncContext {
     }
 
     private void end(Runnable action) {
+        if (response.isClientGone()) awaitError();
         if (decided.compareAndSet(false, true) || !ending.complete(action)) action.run();
+    }
+
+    /** The container reports a failed write on another thread, and drops a dispatch that comes just before that. */
+    private void awaitError() {
+        try {
+            if (!errorReported.await(ERROR_WAIT_MILLIS, TimeUnit.MILLISECONDS))
+                LOG.log(Level.DEBUG, "The container has not reported a failed write");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Listeners are notified in the order in which they were added. */
@@ -55,7 +71,9 @@ final class LastingAsyncContext implements AsyncContext {
 
         @Override
         public void onError(AsyncEvent event) {
-            if (!decided.compareAndSet(false, true)) return;
+            boolean first = decided.compareAndSet(false, true);
+            errorReported.countDown();
+            if (!first) return;
             long timeout = context.getTimeout();
             try {
                 ending.get(timeout > 0 ? timeout : DEFAULT_WAIT_MILLIS, TimeUnit.MILLISECONDS);

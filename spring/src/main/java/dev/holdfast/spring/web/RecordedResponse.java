@@ -42,7 +42,7 @@ final class RecordedResponse extends HttpServletResponseWrapper {
     private @Nullable PrintWriter writer;
     private boolean errorPage;
     private boolean tooLarge;
-    private boolean clientGone;
+    private volatile boolean clientGone;
 
     RecordedResponse(HttpServletResponse response) {
         super(response);
@@ -61,6 +61,11 @@ final class RecordedResponse extends HttpServletResponseWrapper {
     /** Whether the request is between two dispatches, or about to be. */
     boolean isAsync() {
         return async;
+    }
+
+    /** Whether a write to the client has failed. */
+    boolean isClientGone() {
+        return clientGone;
     }
 
     void async(boolean started) {
