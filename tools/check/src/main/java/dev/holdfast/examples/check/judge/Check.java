@@ -4,7 +4,7 @@ package dev.holdfast.examples.check.judge;
 public enum Check {
     ONE_HOLDER(
             "Mutual exclusion",
-            "One holder",
+            "Mutual exclusion",
             "no two threads were between acquire() and release() of one lock at the same moment",
             "plain-del",
             "SET NX PX, released by a DEL without an owner check"),
@@ -28,7 +28,7 @@ public enum Check {
             "SET NX PX, and the holder is not notified when the TTL expires"),
     WAITS(
             "No endless waits",
-            "Order of waiting",
+            "Fairness",
             "every acquire() call completed",
             "no-expiry",
             "SET NX with a TTL of one hour: a crashed holder keeps the lock"),
