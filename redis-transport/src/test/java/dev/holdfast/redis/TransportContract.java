@@ -236,6 +236,23 @@ abstract class TransportContract {
     }
 
     @Test
+    void theLastSubscriptionClosesTheirConnectionAndTheNextOneOpensAnother() {
+        List<String> heard = new CopyOnWriteArrayList<>();
+        Subscription first = transport.subscribe("news", heard::add, () -> {});
+        String id = server.command("CLIENT", "LIST", "TYPE", "pubsub")
+                .lines()
+                .filter(line -> !line.contains("name=sentinel-"))
+                .findFirst()
+                .orElseThrow()
+                .split("[= ]", 3)[1];
+        first.close();
+        eventually(() -> server.command("CLIENT", "LIST", "ID", id).isBlank());
+        transport.subscribe("news", heard::add, () -> {});
+        server.command("PUBLISH", "news", "again");
+        eventually(() -> heard.contains("again"));
+    }
+
+    @Test
     void itWorksAgainAfterAReset() {
         transport.reset();
         awaitReconnect();

@@ -297,6 +297,11 @@ final class LocalResource {
         return storeLeases.all();
     }
 
+    /** Whether the store has granted a lease that has not ended. For any thread that does not hold the mutex. */
+    boolean hasLeases() {
+        return callUnderMutex(actions -> !storeLeases.isEmpty());
+    }
+
     /** Whether an attempt may run beside the leases that exist. */
     private boolean mayStartAttempt() {
         return storeLeases.isEmpty() || !subject.kind().isExclusive();

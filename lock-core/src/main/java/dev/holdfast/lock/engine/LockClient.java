@@ -16,6 +16,7 @@ import dev.holdfast.lock.internal.Deadline;
 import dev.holdfast.lock.internal.EventQueue;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.Gaps;
+import dev.holdfast.lock.internal.LeaseHolder;
 import dev.holdfast.lock.internal.Listeners;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.introspect.ClientQueries;
@@ -41,6 +42,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -61,12 +63,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe. The store calls the {@link GrantListener} methods on its own threads; they do not block.
  */
-public final class LockClient implements GrantListener {
+public final class LockClient implements GrantListener, LeaseHolder {
 
     private static final System.Logger INSPECTION = AsyncLog.of("dev.holdfast.lock.inspect");
 
     /** The numbers of owner ids have 36 bits: a quorum makes longer ones of them. */
     private static final int UNUSED_BITS = 28;
+
+    /** A client that has drawn no owner id for so long may be idle, and then no heartbeat shows that its process was copied. */
+    private static final long IDLE = Duration.ofSeconds(5).toNanos();
 
     /** Threads and queue slots for the listener and the tracer. An outage causes events for each lease, again and again. */
     private static final int LISTENER_THREADS = 16;
@@ -111,10 +116,13 @@ public final class LockClient implements GrantListener {
     private final LongSupplier random;
 
     /**
-     * The number of the last owner id. It starts at 0, and at a random number after each reconnect. So processes that were
-     * copied from one, and have the same client id, draw different owner ids as soon as they are connected.
+     * The number of the last owner id. It starts at 0, and at a random number after each reconnect and each idle period. So
+     * processes that were copied from one, and have the same client id, draw different owner ids.
      */
     private final AtomicLong lastOwner = new AtomicLong();
+
+    /** When the last attempt began, to a second. */
+    private volatile long lastAttempt;
 
     private final ConcurrentHashMap<Subject, LocalResource> resources = new ConcurrentHashMap<>();
     private final Subscription subscription;
@@ -176,6 +184,7 @@ public final class LockClient implements GrantListener {
         this.time = time;
         this.random = random;
         id = clientId == null ? randomId() : clientId;
+        lastAttempt = time.nanos();
         claims = new ClaimLength(time.nanos());
         sharedNames = new SharedNames(time);
         renewals = new RenewalBatcher(store);
@@ -292,8 +301,17 @@ public final class LockClient implements GrantListener {
     }
 
     OwnerId nextOwner(AcquireRequest request) {
+        long now = time.nanos();
+        long pause = now - lastAttempt;
+        if (pause >= IDLE) reseedOwners();
+        if (pause >= IDLE / 5) lastAttempt = now;
         boolean retains = !request.options.retention().isZero() && !sharedNames.isShared(request.subject.name());
         return newOwner(claims.within(request.options.duration()), request.mode, retains);
+    }
+
+    /** Another process may have been copied from this one, with all ids. From now on it draws others. */
+    private void reseedOwners() {
+        lastOwner.set(random.getAsLong() >>> UNUSED_BITS);
     }
 
     /** Another id for the same hold or attempt. */
@@ -404,8 +422,7 @@ public final class LockClient implements GrantListener {
     @Override
     public void resumed() {
         releases.resumed();
-        // Another process may have been copied from this one, with all ids. From now on it draws others.
-        lastOwner.set(random.getAsLong() >>> UNUSED_BITS);
+        reseedOwners();
         boolean newIds = store.replacesOwners() && Gaps.mayBeCopy();
         resources.values().forEach(resource -> resource.resumed(newIds));
         renewals.send();
@@ -428,6 +445,13 @@ public final class LockClient implements GrantListener {
     @Nullable
     LocalResource resourceOf(Subject subject) {
         return resources.get(subject);
+    }
+
+    @Override
+    public boolean holds(Predicate<String> names) {
+        LockClient second = plain;
+        return resources.values().stream().anyMatch(resource -> names.test(resource.name()) && resource.hasLeases())
+                || (second != null && second.holds(names));
     }
 
     /** Number of names that are held or waited for here. */

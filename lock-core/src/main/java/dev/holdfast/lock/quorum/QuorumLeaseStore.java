@@ -4,6 +4,7 @@ import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.ConnectionStatus;
 import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.LeaseHolder;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Copies;
 import dev.holdfast.lock.spi.GrantListener;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -254,7 +256,7 @@ public final class QuorumLeaseStore implements LeaseStore {
     }
 
     /** Receives the messages of one member. A grant of one member is a vote, not a lease. */
-    private final class MemberListener implements GrantListener {
+    private final class MemberListener implements GrantListener, LeaseHolder {
 
         private final Member member;
         private final GrantListener listener;
@@ -262,6 +264,11 @@ public final class QuorumLeaseStore implements LeaseStore {
         MemberListener(Member member, GrantListener listener) {
             this.member = member;
             this.listener = listener;
+        }
+
+        @Override
+        public boolean holds(Predicate<String> names) {
+            return LeaseHolder.of(listener).holds(names);
         }
 
         @Override

@@ -4,6 +4,7 @@ import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.SemaphoreSizeException;
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.LeaseHolder;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Copies;
 import dev.holdfast.lock.spi.GrantListener;
@@ -308,7 +309,9 @@ public final class RedisLeaseStore implements LeaseStore {
     public Subscription subscribe(String client, GrantListener listener) {
         if (closed) throw closed();
         return transport.subscribe(
-                Keys.channel(client), message -> ClientMessage.deliver(message, listener), listener::resumed);
+                Keys.channel(client),
+                message -> ClientMessage.deliver(message, listener),
+                LeaseHolder.of(listener).onResumed(listener::resumed));
     }
 
     /**

@@ -2,6 +2,7 @@ package dev.holdfast.lock.redis;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.internal.AsyncLog;
+import dev.holdfast.lock.internal.LeaseHolder;
 import dev.holdfast.lock.meeting.MeetingSizeException;
 import dev.holdfast.lock.meeting.MeetingStore;
 import dev.holdfast.lock.spi.Check;
@@ -124,7 +125,9 @@ public final class RedisMeetingStore implements MeetingStore {
     public Subscription subscribe(String client, MeetingListener listener) {
         if (closed) throw closedException();
         return transport.subscribe(
-                Keys.meetingChannel(client), message -> deliver(message, listener), listener::resumed);
+                Keys.meetingChannel(client),
+                message -> deliver(message, listener),
+                LeaseHolder.NONE.onResumed(listener::resumed));
     }
 
     /**

@@ -4,6 +4,7 @@ import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
+import dev.holdfast.redis.connection.Activity;
 import dev.holdfast.redis.connection.CheckedPubSub;
 import dev.holdfast.redis.connection.ConnectAttempt;
 import dev.holdfast.redis.connection.Connector;
@@ -33,6 +34,7 @@ final class ClusterSubscriptions {
     private final Connector connector;
     private final NodeTable nodes;
     private final ConnectAttempt attempt;
+    private final Activity activity;
     private final TimeSource time;
     private final Executor blockingTasks;
     private final Runnable onConnectionDown;
@@ -55,12 +57,14 @@ final class ClusterSubscriptions {
             Connector connector,
             NodeTable nodes,
             ConnectAttempt attempt,
+            Activity activity,
             TimeSource time,
             Executor blockingTasks,
             Runnable onConnectionDown) {
         this.connector = connector;
         this.nodes = nodes;
         this.attempt = attempt;
+        this.activity = activity;
         this.time = time;
         this.blockingTasks = blockingTasks;
         this.onConnectionDown = onConnectionDown;
@@ -128,7 +132,7 @@ final class ClusterSubscriptions {
     private void checkConnection() {
         if (closed) return;
         NodeSubscription now = current;
-        boolean down = now != null && !now.pubSub.isUp();
+        boolean down = now != null && !subscriptions.isEmpty() && !now.pubSub.isUp();
         lost = down && now.down;
         if (now != null) now.down = down;
         if (down) onConnectionDown.run();
@@ -161,7 +165,7 @@ final class ClusterSubscriptions {
         NodeSubscription previous = current;
         if (previous != null && previous.node == node) return previous;
         PubSubConnection messages = connector.openPubSub(node.address(), attempt.timeout());
-        NodeSubscription next = new NodeSubscription(node, new CheckedPubSub(node, messages, time));
+        NodeSubscription next = new NodeSubscription(node, new CheckedPubSub(node, messages, activity, time));
         Runnable reportGap;
         try {
             reportGap = subscriptions.moveTo(next.pubSub, () -> true);

@@ -13,10 +13,12 @@ import dev.holdfast.redis.Script;
 import dev.holdfast.redis.ServerTraits;
 import dev.holdfast.redis.Slots;
 import dev.holdfast.redis.Waited;
+import dev.holdfast.redis.connection.Activity;
 import dev.holdfast.redis.connection.Address;
 import dev.holdfast.redis.connection.ConnectAttempt;
 import dev.holdfast.redis.connection.Connector;
 import dev.holdfast.redis.connection.Endpoint;
+import dev.holdfast.redis.connection.EvictionWatch;
 import dev.holdfast.redis.connection.Redirection;
 import dev.holdfast.redis.connection.ReplicationWaits;
 import dev.holdfast.redis.connection.ServerTransport;
@@ -52,6 +54,8 @@ public final class ClusterTransport implements RedisTransport {
 
     private final TimeSource time;
     private final Duration timeout;
+    private final Activity activity;
+    private final Subscription evictionPolls;
     private final NodeTable nodes;
     private final TopologyRefresher refresher;
     private final ClusterSubscriptions subscriptions;
@@ -72,9 +76,12 @@ public final class ClusterTransport implements RedisTransport {
         this.time = time;
         NodeConnector connector = new NodeConnector(servers, seeds);
         this.timeout = timeout;
-        nodes = new NodeTable(connector, seeds, time, timeout);
-        subscriptions = new ClusterSubscriptions(connector, nodes, attempt, time, blockingTasks, this::refreshTopology);
-        refresher = new TopologyRefresher(time, () -> nodes.toQuery(subscriptions.node()), topology -> {
+        activity = new Activity(time);
+        nodes = new NodeTable(connector, seeds, activity, time, timeout);
+        evictionPolls = EvictionWatch.schedule(time, nodes::pollEvictions);
+        subscriptions = new ClusterSubscriptions(
+                connector, nodes, attempt, activity, time, blockingTasks, this::refreshTopology);
+        refresher = new TopologyRefresher(time, activity, () -> nodes.toQuery(subscriptions.node()), topology -> {
             connector.learn(topology);
             nodes.apply(topology);
             subscriptions.moveIfUnusable();
@@ -149,7 +156,7 @@ public final class ClusterTransport implements RedisTransport {
     @Override
     public Subscription subscribe(String channel, Consumer<String> messages, Runnable resumed) {
         if (closed.get()) throw ServerTransport.closedFailure();
-        return subscriptions.add(channel, messages, resumed);
+        return activity.track(channel, resumed, subscriptions.add(channel, messages, resumed));
     }
 
     @Override
@@ -181,6 +188,7 @@ public final class ClusterTransport implements RedisTransport {
     @Override
     public void close() {
         if (!closed.compareAndSet(false, true)) return;
+        evictionPolls.close();
         refresher.close();
         subscriptions.close();
         nodes.close();
@@ -215,6 +223,7 @@ public final class ClusterTransport implements RedisTransport {
         }
 
         CompletionStage<T> send() {
+            activity.commandSent();
             Node node = slot < 0 ? nodes.any() : nodes.ownerOf(slot);
             if (closed.get()) reply.completeExceptionally(ServerTransport.closedFailure());
             else if (node == null) fail(BackendUnavailableException.transientFailure("no node has slot " + slot, null));

@@ -5,9 +5,11 @@ import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.Gaps;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.ServerTraits;
+import dev.holdfast.redis.connection.Activity;
 import dev.holdfast.redis.connection.Address;
 import dev.holdfast.redis.connection.CommandConnection;
 import dev.holdfast.redis.connection.Connector;
+import dev.holdfast.redis.connection.EvictionWatch;
 import dev.holdfast.redis.connection.ReplicationWaits;
 import dev.holdfast.redis.connection.ServerProbe;
 import java.time.Duration;
@@ -31,6 +33,7 @@ final class Node implements CommandConnection {
     private final LazyConnection connection;
     private final LazyConnection askingConnection;
     private final ReplicationWaits replicationWaits;
+    private final EvictionWatch evictions;
     private volatile boolean unanswered;
     private volatile boolean seesMinority;
     private volatile long suspectedNanos;
@@ -38,7 +41,13 @@ final class Node implements CommandConnection {
     private volatile @Nullable ServerTraits traits;
 
     /** @param onTraitsKnown runs when the server's version and mode are known */
-    Node(Address address, Connector connector, TimeSource time, Duration timeout, Runnable onTraitsKnown) {
+    Node(
+            Address address,
+            Connector connector,
+            Activity activity,
+            TimeSource time,
+            Duration timeout,
+            Runnable onTraitsKnown) {
         this.address = address;
         this.time = time;
         this.connection = new LazyConnection(
@@ -46,6 +55,11 @@ final class Node implements CommandConnection {
         this.askingConnection = new LazyConnection(time, timeout, () -> connector.connect(address));
         this.replicationWaits = new ReplicationWaits(
                 extraTimeout -> connection.open().thenCompose(opened -> opened.openAnother(extraTimeout)));
+        this.evictions = new EvictionWatch(this, time, activity);
+    }
+
+    EvictionWatch evictions() {
+        return evictions;
     }
 
     Address address() {
@@ -148,7 +162,10 @@ final class Node implements CommandConnection {
     }
 
     private CompletionStage<CommandConnection> probe(CommandConnection opened, Runnable onTraitsKnown) {
-        opened.whenReopened(Gaps::noticed);
+        opened.whenReopened(() -> {
+            Gaps.noticed();
+            evictions.reopened();
+        });
         return ServerProbe.probe(address.toString(), opened::command).handle((reported, failure) -> {
             if (failure != null) {
                 opened.close();

@@ -2,8 +2,10 @@ package dev.holdfast.redis.cluster;
 
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.spi.TimeSource;
+import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.ServerTraits;
 import dev.holdfast.redis.Slots;
+import dev.holdfast.redis.connection.Activity;
 import dev.holdfast.redis.connection.Address;
 import dev.holdfast.redis.connection.Connector;
 import java.time.Duration;
@@ -35,6 +37,7 @@ final class NodeTable {
 
     private final Connector connector;
     private final List<Address> seeds;
+    private final Activity activity;
     private final TimeSource time;
     private final Duration timeout;
     private final Map<Address, Node> nodes = new ConcurrentHashMap<>();
@@ -44,9 +47,10 @@ final class NodeTable {
     private volatile Set<Address> members = Set.of();
     private volatile boolean closed;
 
-    NodeTable(Connector connector, List<Address> seeds, TimeSource time, Duration timeout) {
+    NodeTable(Connector connector, List<Address> seeds, Activity activity, TimeSource time, Duration timeout) {
         this.connector = connector;
         this.seeds = List.copyOf(seeds);
+        this.activity = activity;
         this.time = time;
         this.timeout = timeout;
     }
@@ -66,7 +70,8 @@ final class NodeTable {
 
     /** The node at an address. Creates it if it is unknown. */
     Node nodeAt(Address address) {
-        Node node = nodes.computeIfAbsent(address, to -> new Node(to, connector, time, timeout, this::updateTraits));
+        Node node = nodes.computeIfAbsent(
+                address, to -> new Node(to, connector, activity, time, timeout, this::updateTraits));
         node.markUsed(time.nanos());
         return node;
     }
@@ -121,6 +126,14 @@ final class NodeTable {
         long now = time.nanos();
         for (Node node : nodes.values()) if (!owners.contains(node) && node.idleNanos(now) > MAX_IDLE) retire(node);
         updateTraits();
+    }
+
+    /** Polls each primary that has a lease of this client for evictions. */
+    void pollEvictions() {
+        // A name is that of a lock, or the key of a plain lock.
+        for (Node node : primaries)
+            node.evictions()
+                    .poll(name -> ownerOf(Slots.of(Keys.of(name, ""))) == node || ownerOf(Slots.of(name)) == node);
     }
 
     /** Waits until all primaries are connected or have failed, at most for this many nanoseconds. */

@@ -4,7 +4,10 @@ import dev.holdfast.lock.internal.Backoff;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
+import dev.holdfast.redis.connection.Activity;
+import dev.holdfast.redis.connection.PeriodicTask;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The first of these queries is sent at once, the following ones after growing pauses, until there has been no
  * query for a while: commands to a dead primary fail by the thousand until its successor is elected, which takes
  * seconds. All times have a random part, so that clients do not query at the same moment.
+ *
+ * <p>An {@linkplain Activity idle} client queries one node every 30 to 40 s, and the others only if that reports a change.
  */
 final class TopologyRefresher {
 
@@ -33,20 +38,25 @@ final class TopologyRefresher {
     private static final long REPLY_TIMEOUT = Duration.ofMillis(500).toNanos();
 
     private final TimeSource time;
+    private final Activity activity;
     private final Supplier<List<Node>> nodesToQuery;
     private final Consumer<Topology> onTopology;
     private final AtomicBoolean queryPending = new AtomicBoolean();
     private final AtomicInteger queriesInRow = new AtomicInteger();
     private final CompletableFuture<Void> first = new CompletableFuture<>();
     private volatile long lastQueryNanos;
+    private volatile @Nullable Topology latest;
+    private volatile Subscription periodic = () -> {};
     private volatile boolean closed;
 
     /**
      * @param nodesToQuery supplies the nodes to ask
      * @param onTopology receives each combined topology
      */
-    TopologyRefresher(TimeSource time, Supplier<List<Node>> nodesToQuery, Consumer<Topology> onTopology) {
+    TopologyRefresher(
+            TimeSource time, Activity activity, Supplier<List<Node>> nodesToQuery, Consumer<Topology> onTopology) {
         this.time = time;
+        this.activity = activity;
         this.nodesToQuery = nodesToQuery;
         this.onTopology = onTopology;
         lastQueryNanos = time.nanos() - QUIET_PERIOD;
@@ -57,7 +67,8 @@ final class TopologyRefresher {
      * refused.
      */
     CompletableFuture<Void> begin() {
-        queryPeriodically();
+        periodic = PeriodicTask.start(time, INTERVAL, 2 * INTERVAL, this::queryPeriodically);
+        refreshSoon();
         return first;
     }
 
@@ -71,12 +82,27 @@ final class TopologyRefresher {
 
     void close() {
         closed = true;
+        periodic.close();
     }
 
     private void queryPeriodically() {
-        if (closed) return;
-        refreshSoon();
-        time.schedule(randomBetween(INTERVAL, 2 * INTERVAL), this::queryPeriodically);
+        if (activity.isActive()) refreshSoon();
+        else if (time.nanos() - lastQueryNanos >= Activity.KEEP_ALIVE) queryOne();
+    }
+
+    /** The view of one node may be outdated, so it is only compared. */
+    private void queryOne() {
+        lastQueryNanos = time.nanos();
+        List<Node> known = nodesToQuery.get();
+        if (known.isEmpty()) return;
+        Node node = known.get(ThreadLocalRandom.current().nextInt(known.size()));
+        node.command(List.of("CLUSTER", "NODES"))
+                .thenApply(reply -> Topology.of(List.of(
+                        NodeView.of(String.join("\n", reply), node.address().host()))))
+                .whenComplete((seen, failure) -> {
+                    Topology last = latest;
+                    if (failure != null || last == null || !Arrays.equals(seen.owners(), last.owners())) refreshSoon();
+                });
     }
 
     private void query() {
@@ -140,7 +166,9 @@ final class TopologyRefresher {
         private void report(List<NodeView> received) {
             if (closed) return;
             if (!received.isEmpty()) {
-                onTopology.accept(Topology.of(received));
+                Topology topology = Topology.of(received);
+                latest = topology;
+                onTopology.accept(topology);
                 first.complete(null);
             } else if (unanswered.get() == 0 && lastFailure != null) {
                 first.completeExceptionally(lastFailure);

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The same number shows whether the server counts the receivers of a message. Some proxies count none. And the server's time
  * shows whether this process stood still without noticing it. Then its leases may have ended, as after a gap.
+ *
+ * <p>This heartbeat runs only while the transport is {@linkplain Activity active}.
  */
 public final class CheckedPubSub implements PubSubConnection {
 
@@ -60,7 +62,7 @@ public final class CheckedPubSub implements PubSubConnection {
 
     private final List<OwnChannel> ownChannels = new CopyOnWriteArrayList<>();
     private final ServerClock clock;
-    private final EvictionWatch evictions;
+    private final Activity activity;
 
     private final TimerQueue timers;
     private final TimerQueue.Timer next = new TimerQueue.Timer(this::check);
@@ -80,14 +82,13 @@ public final class CheckedPubSub implements PubSubConnection {
      * @param commands the connection on which scripts run
      * @param messages closed with this object
      */
-    public CheckedPubSub(CommandConnection commands, PubSubConnection messages, TimeSource time) {
+    public CheckedPubSub(CommandConnection commands, PubSubConnection messages, Activity activity, TimeSource time) {
         this.commands = commands;
         this.messages = messages;
         this.time = time;
         this.clock = new ServerClock(time);
-        this.evictions = new EvictionWatch(commands, time, () -> Gaps.runWithoutGap(this::askForAll));
+        this.activity = activity;
         this.timers = new TimerQueue(time);
-        commands.whenReopened(this::checkNow);
     }
 
     /** Whether the server counts the receivers of a message, by the last answer. True before the first subscription. */
@@ -139,7 +140,6 @@ public final class CheckedPubSub implements PubSubConnection {
     /** Starts anew, because a connection was replaced. */
     void checkNow() {
         latest = null;
-        evictions.reopened();
         if (!ownChannels.isEmpty()) checkAfter(0);
     }
 
@@ -154,6 +154,7 @@ public final class CheckedPubSub implements PubSubConnection {
         if (channel == null) return;
         // Whatever fails below, there is a next time.
         checkAfter(INTERVAL);
+        if (!activity.isActive()) return;
         Echo last = latest;
         Outcome outcome = last == null || !messages.isUp() ? Outcome.UNKNOWN : last.outcome.get();
         if (outcome == Outcome.ARRIVED) missing = replaced = 0;
@@ -169,7 +170,6 @@ public final class CheckedPubSub implements PubSubConnection {
                     case REFUSED -> REFUSED_INTERVAL;
                     case PUBLISHED, UNKNOWN -> PATIENCE.nanos(replaced);
                 });
-        evictions.look();
     }
 
     private void stop() {
@@ -181,8 +181,8 @@ public final class CheckedPubSub implements PubSubConnection {
         if (replaced++ == 0)
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "Messages from the server that runs the commands do not arrive, perhaps after a switch-over:"
-                            + " their connection is replaced. Until they arrive, waiters ask once a second.");
+                    "The pub/sub heartbeat does not arrive, perhaps after a switchover: replacing the pub/sub connection."
+                            + " Until then waiters rely on polling.");
         missing = 0;
         latest = null;
         // Perhaps the new connection leads to the right server, and the commands still go to the old one.

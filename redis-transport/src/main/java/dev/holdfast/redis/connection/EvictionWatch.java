@@ -1,67 +1,107 @@
 package dev.holdfast.redis.connection;
 
 import dev.holdfast.lock.internal.AsyncLog;
+import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
- * Notices that a server has evicted keys. Leases may be among them, so whoever holds one has to ask. A server that never
- * evicts is asked once for each connection.
+ * Notices that a server has evicted keys, and has the leases revalidated that may be among them. The server is polled only while
+ * it has a lease of this client.
+ *
+ * <p>A server that never evicts, or that hides its evictions, is polled once for each connection. {@link ServerProbe} warns of
+ * the second kind.
  */
-final class EvictionWatch {
+public final class EvictionWatch {
 
     private static final System.Logger LOG = AsyncLog.of("dev.holdfast.redis");
 
-    /** A server that is used as a cache evicts all the time. */
+    private static final long INTERVAL = Duration.ofSeconds(2).toNanos();
+
+    /** Between two revalidations: a server that is used as a cache evicts all the time. */
     private static final long SHORTEST = Duration.ofSeconds(5).toNanos();
 
     private static final long LOGGED = Duration.ofMinutes(10).toNanos();
 
     private final CommandConnection server;
     private final TimeSource time;
-    private final Runnable evicted;
-    private volatile boolean never;
-    private volatile OptionalLong known = OptionalLong.empty();
-    private volatile long told;
+    private final Activity activity;
+    private volatile boolean pointless;
+    private volatile boolean policyKnown;
+
+    /** The server's count at the last revalidation. 0 before the first poll, since a lease may be older than that poll. */
+    private volatile long known;
+
+    private volatile long revalidated;
     private volatile long logged;
 
-    /** @param evicted runs when keys have been evicted since the last look */
-    EvictionWatch(CommandConnection server, TimeSource time, Runnable evicted) {
+    /** Creates a watch that polls only when it is told to. */
+    public EvictionWatch(CommandConnection server, TimeSource time, Activity activity) {
         this.server = server;
         this.time = time;
-        this.evicted = evicted;
-        this.told = time.nanos() - SHORTEST;
+        this.activity = activity;
+        this.revalidated = time.nanos() - SHORTEST;
         this.logged = time.nanos() - LOGGED;
     }
 
+    /** Runs the task, which calls {@link #poll} for each server, about every two seconds. */
+    public static Subscription schedule(TimeSource time, Runnable pollAll) {
+        return PeriodicTask.start(time, INTERVAL * 3 / 4, INTERVAL * 5 / 4, pollAll);
+    }
+
     /** The connection was opened again, and may lead to another server. */
-    void reopened() {
-        never = false;
-        known = OptionalLong.empty();
+    public void reopened() {
+        pointless = policyKnown = false;
+        known = 0;
     }
 
-    /** Asks the server. Does not block. A server that does not answer, or does not say, is asked again at the next look. */
-    void look() {
-        if (never) return;
-        if (known.isEmpty())
-            server.command(List.of("INFO", "memory"))
-                    .thenAccept(info -> never = String.join("\n", info).contains("maxmemory_policy:noeviction"));
-        server.command(List.of("INFO", "stats")).thenAccept(info -> compare(field(info)));
+    /**
+     * Polls the server if necessary. Does not block.
+     *
+     * @param namesHere whether the keys of a name are on this server
+     */
+    public void poll(Predicate<String> namesHere) {
+        if (pointless || !activity.holds(namesHere)) return;
+        if (!policyKnown)
+            info("memory", "maxmemory_policy:", policy -> {
+                policyKnown = true;
+                if (policy.filter("noeviction"::equals).isPresent()) pointless = true;
+            });
+        info("stats", "evicted_keys:", count -> {
+            if (count.isEmpty()) pointless = true;
+            else compare(Long.parseLong(count.get()));
+        });
     }
 
-    private void compare(OptionalLong now) {
-        OptionalLong before = known;
-        if (before.isPresent() && now.isPresent() && now.getAsLong() > before.getAsLong()) {
-            // The rest is noticed at a later look.
-            if (time.nanos() - told < SHORTEST) return;
-            told = time.nanos();
-            warn(now.getAsLong() - before.getAsLong());
-            evicted.run();
+    /** Reads one field; empty if the server refuses or omits it. After any other failure the next poll tries again. */
+    private void info(String section, String field, Consumer<Optional<String>> value) {
+        server.command(List.of("INFO", section)).whenComplete((reply, failure) -> {
+            if (failure == null)
+                value.accept(String.join("\n", reply)
+                        .lines()
+                        .filter(line -> line.startsWith(field))
+                        .map(line -> line.substring(field.length()).strip())
+                        .findFirst());
+            else if (ServerProbe.isRefusal(failure)) value.accept(Optional.empty());
+        });
+    }
+
+    private void compare(long count) {
+        // A smaller count was reset, and has counted from 0 since.
+        long evicted = count < known ? count : count - known;
+        if (evicted > 0) {
+            // The rest is noticed by a later poll.
+            if (time.nanos() - revalidated < SHORTEST) return;
+            revalidated = time.nanos();
+            if (!pointless) warn(evicted);
+            activity.revalidate();
         }
-        known = now;
+        known = count;
     }
 
     private void warn(long keys) {
@@ -72,14 +112,5 @@ final class EvictionWatch {
                 "Redis has evicted {0} keys, and leases may be among them: two clients may hold one lock. Set its"
                         + " maxmemory-policy to noeviction.",
                 keys);
-    }
-
-    private static OptionalLong field(List<String> info) {
-        return String.join("\n", info)
-                .lines()
-                .filter(line -> line.startsWith("evicted_keys:"))
-                .mapToLong(line ->
-                        Long.parseLong(line.substring(line.indexOf(':') + 1).strip()))
-                .findFirst();
     }
 }

@@ -30,24 +30,38 @@ public final class ServerTransport implements RedisTransport {
     private final ReplicationWaits replicationWaits;
     private final Shortcuts shortcuts;
     private final RoleCheck role;
+    private final Activity activity;
+    private final EvictionWatch evictions;
+    private final Subscription evictionPolls;
+    private final Subscription keepAlives;
 
     /** What was wrong with the server after the last reconnect, so that it is not said again and again. */
     private final AtomicReference<Set<String>> warnings = new AtomicReference<>(Set.of());
 
     /** The transport closes both connections when it is closed. */
     public ServerTransport(CommandConnection connection, PubSubConnection pubSub, ServerTraits traits) {
-        this(connection, pubSub, traits, TimeSource.system());
+        this(connection, pubSub, traits, new Activity(TimeSource.system()), TimeSource.system());
     }
 
-    /** As the other constructor, on the given clock. */
+    /** As the other constructor, for a transport that shares its activity with its successors after a failover. */
     public ServerTransport(
-            CommandConnection connection, PubSubConnection pubSub, ServerTraits traits, TimeSource time) {
+            CommandConnection connection,
+            PubSubConnection pubSub,
+            ServerTraits traits,
+            Activity activity,
+            TimeSource time) {
         this.connection = connection;
-        this.pubSub = new CheckedPubSub(connection, pubSub, time);
+        this.pubSub = new CheckedPubSub(connection, pubSub, activity, time);
         this.traits = traits;
         this.shortcuts = new Shortcuts(connection);
         this.role = new RoleCheck(connection, time);
         this.replicationWaits = new ReplicationWaits(connection::openAnother);
+        this.activity = activity;
+        this.evictions = new EvictionWatch(connection, time, activity);
+        this.evictionPolls = EvictionWatch.schedule(time, () -> evictions.poll(name -> true));
+        this.keepAlives = PeriodicTask.start(time, Activity.KEEP_ALIVE, Activity.KEEP_ALIVE * 3 / 2, () -> {
+            if (activity.needsKeepAlive()) connection.command(List.of("PING"));
+        });
         connection.whenReopened(this::reopened);
     }
 
@@ -60,6 +74,8 @@ public final class ServerTransport implements RedisTransport {
     private void reopened() {
         Gaps.noticed();
         role.reopened();
+        activity.reconnected();
+        evictions.reopened();
         pubSub.checkNow();
         Set<String> found = ConcurrentHashMap.newKeySet();
         ServerProbe.probe("the server that was reconnected to", connection::command, found::add)
@@ -91,12 +107,13 @@ public final class ServerTransport implements RedisTransport {
     }
 
     private <T> CompletionStage<T> toPrimary(Supplier<CompletionStage<T>> command) {
+        activity.commandSent();
         return role.isPrimary() ? command.get() : role.guard(command);
     }
 
     @Override
     public Subscription subscribe(String channel, Consumer<String> messages, Runnable resumed) {
-        return pubSub.subscribe(channel, messages, resumed);
+        return activity.track(channel, resumed, pubSub.subscribe(channel, messages, resumed));
     }
 
     /** The connection for messages, which is checked. */
@@ -132,6 +149,8 @@ public final class ServerTransport implements RedisTransport {
 
     @Override
     public void close() {
+        evictionPolls.close();
+        keepAlives.close();
         pubSub.close();
         replicationWaits.close();
         connection.close();

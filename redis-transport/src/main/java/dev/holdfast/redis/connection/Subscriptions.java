@@ -2,14 +2,16 @@ package dev.holdfast.redis.connection;
 
 import dev.holdfast.lock.spi.Subscription;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The subscriptions of one transport, on one connection that the first of them opens. Subscribing blocks until the server has
- * confirmed.
+ * The subscriptions of one transport, on one connection that the first of them opens and the last one closes. Subscribing blocks
+ * until the server has confirmed.
  */
 public final class Subscriptions implements PubSubConnection {
 
@@ -41,6 +43,9 @@ public final class Subscriptions implements PubSubConnection {
     private volatile @Nullable Channels channels;
     private boolean closed;
 
+    /** Listeners that are subscribed or about to be. Grows only under {@link #openLock}. */
+    private final AtomicInteger listeners = new AtomicInteger();
+
     /**
      * @param attempt its target and timeout count for each subscription
      * @param open opens the connection. May block until the timeout of the attempt that it is given
@@ -59,10 +64,26 @@ public final class Subscriptions implements PubSubConnection {
             channels.add(listener);
             attempt.await(listener.subscribed, "cannot subscribe at " + attempt.target());
         } catch (RuntimeException e) {
-            channels.remove(listener);
+            remove(channels, listener);
             throw e;
         }
-        return () -> channels.remove(listener);
+        AtomicBoolean removed = new AtomicBoolean();
+        return () -> {
+            if (removed.compareAndSet(false, true)) remove(channels, listener);
+        };
+    }
+
+    private void remove(Channels from, Listener listener) {
+        from.remove(listener);
+        // Whoever holds the lock is subscribing or closing.
+        if (listeners.decrementAndGet() > 0 || !openLock.tryLock()) return;
+        try {
+            if (closed || listeners.get() > 0 || channels != from) return;
+            channels = null;
+            from.close();
+        } finally {
+            openLock.unlock();
+        }
     }
 
     private Channels channels(ConnectAttempt attempt) {
@@ -71,6 +92,7 @@ public final class Subscriptions implements PubSubConnection {
             if (closed) throw ServerTransport.closedFailure();
             Channels known = channels;
             if (known == null) channels = known = open.apply(attempt);
+            listeners.incrementAndGet();
             return known;
         } finally {
             openLock.unlock();

@@ -4,6 +4,7 @@ import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.ServerTraits;
+import dev.holdfast.redis.connection.Activity;
 import dev.holdfast.redis.connection.Address;
 import dev.holdfast.redis.connection.CommandConnection;
 import dev.holdfast.redis.connection.PubSubConnection;
@@ -18,8 +19,9 @@ record PrimaryConnection(
             CommandConnection connection,
             PubSubConnection pubSub,
             ServerTraits traits,
+            Activity activity,
             TimeSource time) {
-        this(address, connection, new ServerTransport(connection, pubSub, traits, time));
+        this(address, connection, new ServerTransport(connection, pubSub, traits, activity, time));
     }
 
     private PrimaryConnection(Address address, CommandConnection connection, ServerTransport transport) {

@@ -15,6 +15,7 @@ import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.Script;
 import dev.holdfast.redis.ServerTraits;
 import dev.holdfast.redis.Waited;
+import dev.holdfast.redis.connection.Activity;
 import dev.holdfast.redis.connection.Address;
 import dev.holdfast.redis.connection.CommandConnection;
 import dev.holdfast.redis.connection.ConnectAttempt;
@@ -50,6 +51,9 @@ import org.jspecify.annotations.Nullable;
  * known to be replaced, and no server that reports itself as a replica is ever used. The server in use is asked for
  * its role as often.
  *
+ * <p>An {@linkplain Activity idle} transport does not poll while it is connected to a healthy primary. Its next command waits
+ * for one poll.
+ *
  * <p>Limit: a primary that is partitioned from its replicas, but not from this client, accepts writes that are lost
  * later, until this client learns of the new primary. See {@code docs/guarantees.md}.
  */
@@ -59,11 +63,13 @@ public final class PrimaryTransport implements RedisTransport {
 
     private static final long INTERVAL = Duration.ofMillis(500).toNanos();
     private static final long FAILOVER_INTERVAL = Duration.ofMillis(100).toNanos();
+    private static final long IDLE_FAILOVER_INTERVAL = Duration.ofSeconds(2).toNanos();
     private static final long MIN_INTERVAL = Duration.ofMillis(50).toNanos();
 
     private final TimeSource time;
     private final Executor blockingTasks;
     private final Succession succession;
+    private final Activity activity;
     private final PrimaryResolver resolver;
     private final Connector connector;
     private final Duration connectTimeout;
@@ -73,6 +79,9 @@ public final class PrimaryTransport implements RedisTransport {
     private final AtomicBoolean resolving = new AtomicBoolean();
     private final AtomicReference<Subscription> nextResolve = new AtomicReference<>(() -> {});
     private volatile long lastResolvedNanos;
+
+    /** Whether the last poll has failed, or has found the primary down. */
+    private volatile boolean troubled;
 
     /** Guards {@code targetAddress} and {@code serving}. No thread blocks while it holds this lock. */
     private final ReentrantLock lock = new ReentrantLock();
@@ -91,6 +100,7 @@ public final class PrimaryTransport implements RedisTransport {
         this.time = time;
         this.blockingTasks = blockingTasks;
         this.succession = new Succession(time);
+        this.activity = new Activity(time);
         this.resolver = resolver;
         this.connector = connector;
         this.connectTimeout = connectTimeout;
@@ -156,14 +166,19 @@ public final class PrimaryTransport implements RedisTransport {
     }
 
     private <T> CompletionStage<T> send(Script script, Function<RedisTransport, CompletionStage<T>> command) {
+        activity.commandSent();
         // In this order: a confirmation that is read after the server might be that of its successor.
-        CompletionStage<?> answer = succession.nextAnswer();
         boolean confirmed = succession.isConfirmed();
         PrimaryConnection server = serving;
-        if (server == null) return noPrimary();
+        if (server == null) {
+            if (time.nanos() - lastResolvedNanos > 2 * FAILOVER_INTERVAL) resolve();
+            return noPrimary();
+        }
         if (!confirmed) {
+            CompletionStage<T> later = succession.nextAnswer().thenCompose(any -> send(script, command));
             resolve();
-            return answer.thenCompose(any -> send(script, command));
+            if (closed) succession.wakeWaiters();
+            return later;
         }
         long pause = script.isRenewal() ? 0 : succession.untilGrants();
         if (pause > 0) {
@@ -196,7 +211,7 @@ public final class PrimaryTransport implements RedisTransport {
 
     @Override
     public Subscription subscribe(String channel, Consumer<String> messages, Runnable resumed) {
-        return subscriptions.add(channel, messages, resumed, () -> {
+        Subscription subscription = subscriptions.add(channel, messages, resumed, () -> {
             PrimaryConnection server = serving;
             if (server != null) return server.pubSub();
             throw closed
@@ -204,6 +219,7 @@ public final class PrimaryTransport implements RedisTransport {
                     : BackendUnavailableException.transientFailure(
                             "cannot subscribe: there is no primary at the moment", lastFailure);
         });
+        return activity.track(channel, resumed, subscription);
     }
 
     /** The traits of the primary in use; those of the first one while there is none. */
@@ -260,29 +276,41 @@ public final class PrimaryTransport implements RedisTransport {
             if (failure == null) follow(status);
             resolving.set(false);
             if (failure == null) {
+                troubled = status.suspectedDown();
                 succession.confirmed(asked);
             } else {
+                troubled = true;
                 recordFailure(Futures.cause(failure));
                 PrimaryConnection server = serving;
                 if (server != null) succession.unknown(server.address(), Futures.cause(failure));
                 else succession.wakeWaiters();
             }
-            boolean steady = failure == null && !status.suspectedDown() && serving != null;
-            resolveAfter(steady ? INTERVAL : FAILOVER_INTERVAL);
+            boolean steady = !troubled && serving != null;
+            resolveAfter(steady ? INTERVAL : FAILOVER_INTERVAL, lastResolvedNanos);
         });
+    }
+
+    private void resolveIfNeeded() {
+        // An idle client follows a failover too, but slowly: otherwise it would report itself as disconnected for ever.
+        boolean failingOver = troubled || !connectionStatus().connected();
+        if (activity.isActive() || (failingOver && time.nanos() - lastResolvedNanos >= IDLE_FAILOVER_INTERVAL)) {
+            resolve();
+        } else {
+            resolveAfter(INTERVAL, time.nanos());
+        }
     }
 
     private void resolveSoon() {
         if (time.nanos() - lastResolvedNanos > MIN_INTERVAL) resolve();
     }
 
-    private void resolveAfter(long interval) {
+    /** @param from the start of the last resolution, which is also when its confirmation began to age */
+    private void resolveAfter(long interval, long from) {
         if (closed) return;
         // Random, so that clients do not all ask at the same time.
         long period = interval * 3 / 4 + ThreadLocalRandom.current().nextLong(interval / 2);
-        // From the start of the last resolution, which is also when its confirmation began to age.
-        long delay = Math.max(MIN_INTERVAL, lastResolvedNanos + period - time.nanos());
-        nextResolve.getAndSet(time.schedule(delay, this::resolve)).close();
+        long delay = Math.max(MIN_INTERVAL, from + period - time.nanos());
+        nextResolve.getAndSet(time.schedule(delay, this::resolveIfNeeded)).close();
     }
 
     private void follow(PrimaryStatus status) {
@@ -340,7 +368,12 @@ public final class PrimaryTransport implements RedisTransport {
                 .whenComplete((traits, failure) -> {
                     if (failure == null) {
                         moveSubscriptions(new PrimaryConnection(
-                                primary, connection, connector.openPubSub(primary, connectTimeout), traits, time));
+                                primary,
+                                connection,
+                                connector.openPubSub(primary, connectTimeout),
+                                traits,
+                                activity,
+                                time));
                         return;
                     }
                     runAsync(connection::close);

@@ -4,6 +4,7 @@ import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.ReplyTimeout;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.TimeSource;
+import dev.holdfast.redis.connection.Activity;
 import dev.holdfast.redis.connection.CommandConnection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,7 +59,9 @@ public final class Sentinels implements PrimaryResolver {
      */
     public Sentinels(String name, List<Supplier<CompletionStage<CommandConnection>>> connectors, TimeSource time) {
         this.name = name;
-        this.sentinels = connectors.stream().map(SentinelConnection::new).toList();
+        this.sentinels = connectors.stream()
+                .map(connector -> new SentinelConnection(connector, time))
+                .toList();
         this.time = time;
         this.timers = new TimerQueue(time);
     }
@@ -149,16 +152,41 @@ public final class Sentinels implements PrimaryResolver {
 
         private final Supplier<CompletionStage<CommandConnection>> connector;
         private final AtomicReference<@Nullable CompletableFuture<CommandConnection>> open = new AtomicReference<>();
+        private final TimeSource time;
+        private volatile long lastQuery;
         private volatile boolean closed;
 
         private volatile Pace pace = Pace.PROMPT;
 
-        SentinelConnection(Supplier<CompletionStage<CommandConnection>> connector) {
+        SentinelConnection(Supplier<CompletionStage<CommandConnection>> connector, TimeSource time) {
             this.connector = connector;
+            this.time = time;
+            this.lastQuery = time.nanos();
         }
 
         CompletableFuture<SentinelView> query(String name) {
-            CompletableFuture<CommandConnection> connection = connection();
+            boolean wasIdle = time.nanos() - lastQuery > Activity.KEEP_ALIVE;
+            lastQuery = time.nanos();
+            return wasIdle ? hedgedQuery(connection(), name) : query(connection(), name);
+        }
+
+        /**
+         * A firewall may have dropped an idle connection, and that must not pass for a Sentinel that is down. So unless the reply
+         * is prompt, the query is repeated on a new connection.
+         */
+        private CompletableFuture<SentinelView> hedgedQuery(CompletableFuture<CommandConnection> idle, String name) {
+            CompletableFuture<SentinelView> view = new CompletableFuture<>();
+            query(idle, name).thenAccept(view::complete);
+            time.schedule(GRACE.toNanos(), () -> {
+                if (view.isDone()) return;
+                open.compareAndSet(idle, null);
+                view.whenComplete((answer, failure) -> drop(idle));
+                Futures.forward(query(connection(), name), view);
+            });
+            return view;
+        }
+
+        private CompletableFuture<SentinelView> query(CompletableFuture<CommandConnection> connection, String name) {
             CompletableFuture<SentinelView> view = connection.thenCompose(opened -> {
                 CompletionStage<List<String>> master = opened.command(List.of("SENTINEL", "MASTER", name));
                 return master.thenCombine(

@@ -4,9 +4,13 @@ import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.spi.TimeSource;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a command may go to a primary, so that the old one and the new one do not both serve somebody.
@@ -27,11 +31,15 @@ final class Succession {
     /** From the announcement of a new primary to its first grant. What the old one has granted is asked for meanwhile. */
     private static final long PAUSE = Duration.ofMillis(1500).toNanos();
 
+    /** For how long a failed poll excuses the lack of an answer. Longer than from one such failure to the next. */
+    private static final long EXCUSE = Duration.ofSeconds(4).toNanos();
+
     private final TimeSource time;
-    private final AtomicReference<CompletableFuture<?>> nextAnswer = new AtomicReference<>(new CompletableFuture<>());
+    private final Queue<CompletableFuture<@Nullable Void>> waiters = new ConcurrentLinkedQueue<>();
     private volatile long askedAt;
     private volatile long grantsFrom;
     private volatile boolean silent;
+    private volatile long silentAt;
 
     Succession(TimeSource time) {
         this.time = time;
@@ -65,23 +73,29 @@ final class Succession {
                             + " lock ({1})",
                     server,
                     reason.getMessage());
+        silentAt = time.nanos();
         silent = true;
         wakeWaiters();
     }
 
-    /** Completes {@link #nextAnswer()}, so that waiting commands look again. */
+    /** Completes {@link #nextAnswer()}, so that waiting commands look again, in the order in which they came. */
     void wakeWaiters() {
-        nextAnswer.getAndSet(new CompletableFuture<>()).complete(null);
+        List<CompletableFuture<@Nullable Void>> woken = new ArrayList<>();
+        for (var waiter = waiters.poll(); waiter != null; waiter = waiters.poll()) woken.add(waiter);
+        woken.forEach(waiter -> waiter.complete(null));
     }
 
     /** Whether the last answer is new enough to send anything. */
     boolean isConfirmed() {
-        return silent || time.nanos() - askedAt < BELIEF;
+        long now = time.nanos();
+        return now - askedAt < BELIEF || (silent && now - silentAt < EXCUSE);
     }
 
     /** Completes with the next answer. */
     CompletionStage<?> nextAnswer() {
-        return nextAnswer.get();
+        CompletableFuture<@Nullable Void> waiter = new CompletableFuture<>();
+        waiters.add(waiter);
+        return waiter;
     }
 
     /** How many nanoseconds a command that may grant something has to wait; zero or less if it need not. */

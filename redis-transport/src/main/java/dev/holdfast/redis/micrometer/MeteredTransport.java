@@ -2,6 +2,7 @@ package dev.holdfast.redis.micrometer;
 
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.LeaseHolder;
 import dev.holdfast.lock.micrometer.FailureKind;
 import dev.holdfast.lock.micrometer.MeterOptions;
 import dev.holdfast.lock.micrometer.MeterTag;
@@ -133,10 +134,10 @@ public final class MeteredTransport extends ForwardingTransport {
                     this.messages.increment();
                     messages.accept(message);
                 },
-                () -> {
+                LeaseHolder.of(resumed).onResumed(() -> {
                     this.resumed.increment();
                     resumed.run();
-                });
+                }));
     }
 
     @Override

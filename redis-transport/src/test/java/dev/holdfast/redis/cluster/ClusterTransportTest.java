@@ -8,7 +8,9 @@ import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.redis.cluster.FakeCluster.FakeNode;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
 import org.junit.jupiter.api.Test;
@@ -110,7 +112,48 @@ class ClusterTransportTest {
     }
 
     @Test
+    void anIdleClientSendsOneCommandInThirtySecondsAtMost() {
+        cluster.subscribeHolderOf(Set.of(), () -> {});
+        cluster.advance(10_000);
+        int before = total(node -> node.commands);
+        int queries = total(node -> node.topologyQueries);
+        cluster.advance(600_000);
+        assertThat(total(node -> node.commands) - before)
+                .isBetween(14, 20)
+                .isEqualTo(total(node -> node.topologyQueries) - queries);
+    }
+
+    @Test
+    void anIdleClientFollowsAFailoverOfASilentPrimary() {
+        first.link.blackhole();
+        cluster.move(0, cluster.spare, cluster.nodes);
+        cluster.advance(45_000);
+        assertServedBy(cluster.spare, 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void evictionsAreWatchedWhereSomethingIsHeld(int shard) {
+        List<String> events = new ArrayList<>();
+        Set<String> held = new HashSet<>();
+        cluster.subscribeHolderOf(held, () -> events.add("revalidate"));
+        cluster.advance(60_000);
+        held.add(FakeCluster.keyOf(shard));
+        // Before the first poll.
+        cluster.nodes.get(shard).evicted++;
+        cluster.advance(2600);
+        assertThat(events).hasSize(1);
+        cluster.advance(60_000);
+        assertThat(events).hasSize(1);
+        cluster.nodes.get(shard).evicted++;
+        cluster.advance(2600);
+        assertThat(events).hasSize(2);
+        assertThat(total(node -> node.evictionPolls)).isEqualTo(cluster.nodes.get(shard).evictionPolls);
+    }
+
+    @Test
     void threeNodesAreQueriedEveryFiveToTenSeconds() {
+        cluster.subscribeHolderOf(Set.of("held"), () -> {});
         int queries = total(node -> node.topologyQueries);
         cluster.advance(4900);
         assertThat(total(node -> node.topologyQueries)).isEqualTo(queries);
@@ -123,6 +166,7 @@ class ClusterTransportTest {
     @ParameterizedTest(name = "the stale nodes reply after {0} ms")
     @ValueSource(ints = {1, 10})
     void theGreatestEpochWinsThoughTheOldOwnerStillServes(int roundTrip) {
+        cluster.subscribeHolderOf(Set.of("held"), () -> {});
         cluster.move(0, cluster.spare, cluster.nodes.subList(2, 5));
         for (FakeNode stale : List.of(first, second)) stale.link.roundTrip(Duration.ofMillis(roundTrip));
         cluster.advance(10_100);

@@ -1,6 +1,8 @@
 package dev.holdfast.redis.cluster;
 
+import dev.holdfast.lock.internal.LeaseHolder;
 import dev.holdfast.lock.testing.VirtualTime;
+import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.Script;
 import dev.holdfast.redis.Slots;
 import dev.holdfast.redis.connection.Address;
@@ -10,6 +12,7 @@ import dev.holdfast.redis.testing.FakeNetwork.Link;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -42,6 +45,12 @@ final class FakeCluster {
         CompletableFuture<Void> started = transport.start();
         advance(20);
         started.getNow(null);
+    }
+
+    /** Subscribes a lock client that holds these names. */
+    void subscribeHolderOf(Set<String> held, Runnable resumed) {
+        LeaseHolder holder = names -> held.stream().anyMatch(names);
+        transport.subscribe(Keys.channel("a"), message -> {}, holder.onResumed(resumed));
     }
 
     static String keyOf(int shard) {
@@ -80,6 +89,9 @@ final class FakeCluster {
 
         int executed;
         int topologyQueries;
+        int commands;
+        int evictionPolls;
+        int evicted;
 
         /** Its reply to every script, if not null. */
         @Nullable
@@ -91,7 +103,17 @@ final class FakeCluster {
         }
 
         private List<String> reply(List<String> command) {
+            commands++;
             return switch (command.get(0)) {
+                case "EVAL" -> {
+                    // The heartbeat.
+                    link.publish(command.get(3), command.get(4));
+                    yield List.of("1", "0", command.get(4));
+                }
+                case "INFO" -> {
+                    if (command.contains("stats")) evictionPolls++;
+                    yield List.of("maxmemory_policy:volatile-lru", "evicted_keys:" + evicted);
+                }
                 case "EVALSHA" -> execute(Slots.of(command.get(3)));
                 case "CLUSTER" -> List.of(topology());
                 case "ASKING" -> {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.testing.VirtualTime;
+import dev.holdfast.redis.connection.Activity;
 import dev.holdfast.redis.connection.Address;
 import dev.holdfast.redis.connection.CommandConnection;
 import dev.holdfast.redis.connection.Connector;
@@ -25,7 +26,7 @@ class NodeTest {
             NodeView.of("a1 10.0.0.1:7000@1 myself,master - 0 0 1 connected 0-16383", "asked");
 
     private final VirtualTime time = new VirtualTime();
-    private final Node node = new Node(HERE, new Nowhere(), time, Duration.ofSeconds(2), () -> {});
+    private final Node node = new Node(HERE, new Nowhere(), new Activity(time), time, Duration.ofSeconds(2), () -> {});
 
     @Test
     void aNodeThatDoesNotAnswerIsUnhealthyUntilItDoes() {

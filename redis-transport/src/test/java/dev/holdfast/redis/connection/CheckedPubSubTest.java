@@ -3,6 +3,7 @@ package dev.holdfast.redis.connection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.internal.LeaseHolder;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.testing.VirtualTime;
 import dev.holdfast.redis.ServerErrors;
@@ -27,10 +28,18 @@ class CheckedPubSubTest {
     private final List<String> heard = new ArrayList<>();
     private final Commands commands = new Commands();
     private final Messages messages = new Messages();
-    private final CheckedPubSub checked = new CheckedPubSub(commands, messages, time);
+    private final Activity activity = new Activity(time);
+    private final CheckedPubSub checked = new CheckedPubSub(commands, messages, activity, time);
+    private boolean holds = true;
     private String serverOfCommands = "one";
     private String count = "1";
     private Duration serverAhead = Duration.ZERO;
+
+    CheckedPubSubTest() {
+        LeaseHolder holder = names -> holds;
+        activity.track(CHANNEL, holder.onResumed(() -> {}), () -> {});
+        commands.whenReopened(checked::checkNow);
+    }
 
     private final class Commands implements CommandConnection {
 
@@ -217,6 +226,32 @@ class CheckedPubSubTest {
         time.advance(Duration.ofMinutes(1));
         serverAhead = Duration.ofHours(-1);
         time.advance(Duration.ofMinutes(1));
+        assertThat(gaps).hasSize(1);
+    }
+
+    @Test
+    void theHeartbeatRestsWhileNothingIsHeld() {
+        holds = false;
+        subscribe();
+        time.advance(LONG);
+        int sent = commands.sent;
+        serverOfCommands = "two";
+        time.advance(Duration.ofHours(1));
+        assertThat(commands.sent).isEqualTo(sent);
+        holds = true;
+        time.advance(LONG.multipliedBy(2));
+        assertThat(messages.replaced).isEqualTo(1);
+    }
+
+    @Test
+    void aStandstillRightAfterAnIdlePeriodIsNoticed() {
+        List<String> gaps = new ArrayList<>();
+        holds = false;
+        checked.subscribe(CHANNEL, heard::add, () -> gaps.add("gap"));
+        time.advance(Duration.ofHours(1));
+        holds = true;
+        serverAhead = Duration.ofSeconds(1);
+        time.advance(Duration.ofSeconds(3));
         assertThat(gaps).hasSize(1);
     }
 

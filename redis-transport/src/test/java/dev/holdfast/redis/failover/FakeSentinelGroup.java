@@ -1,5 +1,6 @@
 package dev.holdfast.redis.failover;
 
+import dev.holdfast.lock.internal.LeaseHolder;
 import dev.holdfast.lock.testing.PausableTime;
 import dev.holdfast.lock.testing.VirtualTime;
 import dev.holdfast.redis.Script;
@@ -52,12 +53,14 @@ final class FakeSentinelGroup {
         final List<Execution> executed = new ArrayList<>();
         boolean isReplica;
         boolean isReadOnly;
+        int commands;
 
         Server(int number) {
             address = FakeNetwork.address(number);
         }
 
         private List<String> reply(List<String> command) {
+            commands++;
             if (!command.get(0).startsWith("EVAL"))
                 return FakeNetwork.handshake(command, "standalone", isReplica ? "replica" : "master");
             if (isReadOnly) throw FakeNetwork.error("READONLY You can't write against a read only replica.");
@@ -92,10 +95,12 @@ final class FakeSentinelGroup {
         }
     }
 
-    /** Starts a client, and gives it the time to connect. */
+    /** Starts a client that holds a lease, and gives it the time to connect. */
     Client client() {
         Client client = new Client();
         advance(20);
+        LeaseHolder holder = names -> client.holds;
+        client.transport.subscribe("leases", message -> {}, holder.onResumed(() -> {}));
         return client;
     }
 
@@ -107,6 +112,7 @@ final class FakeSentinelGroup {
         final Link toNext = network.add(next.address, next::reply);
         final List<Link> toSentinels = new ArrayList<>();
         final PrimaryTransport transport;
+        boolean holds = true;
 
         private Client() {
             List<Supplier<CompletionStage<CommandConnection>>> connectors = new ArrayList<>();

@@ -55,6 +55,7 @@ public final class FakeNetwork implements Connector {
         return switch (command.get(0)) {
             case "HELLO" -> List.of("version", "8.0.0", "mode", mode, "role", role);
             case "INFO" -> List.of("maxmemory_policy:noeviction");
+            case "PING" -> List.of("PONG");
             default -> throw new AssertionError("unexpected: " + command);
         };
     }
@@ -111,6 +112,7 @@ public final class FakeNetwork implements Connector {
         private boolean losingRequests;
         private boolean losingReplies;
         private int open;
+        private int forgotten;
 
         private Link(Function<List<String>, List<String>> server) {
             this.server = server;
@@ -136,6 +138,11 @@ public final class FakeNetwork implements Connector {
             losingReplies = true;
         }
 
+        /** Drops all requests on the connections that are open now, as a firewall does that has forgotten them. */
+        public void forgetConnections() {
+            forgotten++;
+        }
+
         /** Ends all faults. */
         public void heal() {
             refusing = losingRequests = losingReplies = false;
@@ -157,10 +164,12 @@ public final class FakeNetwork implements Connector {
 
         private final Link link;
         private final List<CompletableFuture<List<String>>> inFlight = new ArrayList<>();
+        private final int forgottenBefore;
         private boolean closed;
 
         Commands(Link link) {
             this.link = link;
+            forgottenBefore = link.forgotten;
             link.open++;
         }
 
@@ -171,7 +180,7 @@ public final class FakeNetwork implements Connector {
             inFlight.add(reply);
             time.schedule(TIMEOUT.toNanos(), () -> deliver(() -> giveUp(reply)));
             long oneWay = link.roundTrip.toNanos() / 2;
-            if (!link.losingRequests)
+            if (!link.losingRequests && link.forgotten == forgottenBefore)
                 time.schedule(oneWay, () -> {
                     Runnable complete = execute(parts, reply);
                     if (!link.losingReplies) time.schedule(oneWay, () -> deliver(complete));

@@ -1,0 +1,157 @@
+package dev.holdfast;
+
+import dev.holdfast.lock.internal.AsyncLog;
+import dev.holdfast.lock.internal.Backoff;
+import dev.holdfast.lock.internal.CallbackExecutors;
+import dev.holdfast.lock.spi.Subscription;
+import dev.holdfast.lock.spi.TimeSource;
+import dev.holdfast.redis.ForwardingTransport;
+import dev.holdfast.redis.RedisTransport;
+import dev.holdfast.redis.Script;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The lock client's transport in a {@link Holdfast}. It saves the pub/sub connection of an application that only counts.
+ *
+ * <p>The lock client subscribes at startup, so that a missing ACL permission fails the start. If it runs no script in the next
+ * 5 s, its subscription is suspended. Its first script restores the subscription for good, in the background. To the lock client
+ * that is a reconnect: waiters poll, and holders revalidate their leases.
+ */
+final class OnDemandSubscription {
+
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.redis");
+
+    private static final Duration UNUSED_FOR = Duration.ofSeconds(5);
+    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(5));
+    private static final CompletableFuture<@Nullable Void> DONE = CompletableFuture.completedFuture(null);
+    private static final Subscription CLOSED = () -> {};
+
+    private enum State {
+        UNUSED,
+        SUSPENDED,
+        USED
+    }
+
+    private final RedisTransport transport;
+    private final TimeSource time;
+    private final Executor blockingTasks;
+    private final AtomicReference<State> state = new AtomicReference<>(State.UNUSED);
+    private final AtomicReference<Subscription> current = new AtomicReference<>(() -> {});
+
+    private final CompletableFuture<@Nullable Void> suspended = new CompletableFuture<>();
+
+    /** Completes after the first attempt to restore the subscription. */
+    private volatile CompletableFuture<@Nullable Void> restored = DONE;
+
+    private volatile Supplier<Subscription> subscribe = () -> () -> {};
+    private volatile Runnable resumed = () -> {};
+    private volatile Subscription timer = () -> {};
+
+    private OnDemandSubscription(RedisTransport transport, TimeSource time, Executor blockingTasks) {
+        this.transport = transport;
+        this.time = time;
+        this.blockingTasks = blockingTasks;
+    }
+
+    /** Wraps a transport for one lock client, which subscribes once. */
+    static RedisTransport over(RedisTransport transport, TimeSource time, Executor blockingTasks) {
+        return new OnDemandSubscription(transport, time, blockingTasks).new Transport(transport);
+    }
+
+    private Subscription begin(String channel, Consumer<String> messages, Runnable resumed) {
+        this.subscribe = () -> transport.subscribe(channel, messages, resumed);
+        this.resumed = resumed;
+        current.set(subscribe.get());
+        timer = time.schedule(UNUSED_FOR.toNanos(), () -> CallbackExecutors.run(blockingTasks, this::suspend));
+        return () -> {
+            current.getAndSet(CLOSED).close();
+            timer.close();
+        };
+    }
+
+    private void suspend() {
+        Subscription open = current.get();
+        CompletableFuture<@Nullable Void> next = new CompletableFuture<>();
+        restored = next;
+        try {
+            if (!state.compareAndSet(State.UNUSED, State.SUSPENDED)) next.complete(null);
+            else if (open != CLOSED && current.compareAndSet(open, () -> {})) open.close();
+        } finally {
+            suspended.complete(null);
+        }
+    }
+
+    private void use() {
+        if (state.get() != State.USED && state.getAndSet(State.USED) == State.SUSPENDED)
+            suspended.thenRun(() -> restoreInBackground(0));
+    }
+
+    private void restoreInBackground(int failures) {
+        CallbackExecutors.run(blockingTasks, () -> {
+            try {
+                restore();
+            } catch (RuntimeException e) {
+                retry(failures, e);
+            } finally {
+                restored.complete(null);
+            }
+        });
+    }
+
+    private void restore() {
+        Subscription none = current.get();
+        if (none == CLOSED) return;
+        Subscription next = subscribe.get();
+        if (current.compareAndSet(none, next)) resumed.run();
+        else next.close();
+    }
+
+    private void retry(int failures, RuntimeException cause) {
+        if (current.get() == CLOSED) return;
+        if (failures == 0)
+            LOG.log(
+                    Level.WARNING,
+                    "Cannot open the pub/sub connection, retrying in the background. Until then waiters poll, and holders learn"
+                            + " of a lost lease only at their next renewal: {0}",
+                    cause.getMessage());
+        long pause = BACKOFF.nanos(failures, ThreadLocalRandom.current().nextDouble(0.5));
+        timer = time.schedule(pause, () -> restoreInBackground(failures + 1));
+    }
+
+    /** The transport, or one of its nodes. */
+    private final class Transport extends ForwardingTransport {
+
+        Transport(RedisTransport delegate) {
+            super(delegate);
+        }
+
+        @Override
+        protected RedisTransport node(RedisTransport node) {
+            return new Transport(node);
+        }
+
+        @Override
+        public Subscription subscribe(String channel, Consumer<String> messages, Runnable resumed) {
+            return begin(channel, messages, resumed);
+        }
+
+        @Override
+        public CompletionStage<List<String>> evalsha(Script script, List<String> keys, List<String> args) {
+            use();
+            // A script without keys is a query of the inspector, whose replies arrive by pub/sub. No lock has to wait.
+            return keys.isEmpty() && !restored.isDone()
+                    ? restored.thenCompose(done -> super.evalsha(script, keys, args))
+                    : super.evalsha(script, keys, args);
+        }
+    }
+}

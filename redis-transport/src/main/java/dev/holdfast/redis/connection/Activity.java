@@ -1,0 +1,100 @@
+package dev.holdfast.redis.connection;
+
+import dev.holdfast.lock.internal.Gaps;
+import dev.holdfast.lock.internal.LeaseHolder;
+import dev.holdfast.lock.spi.Subscription;
+import dev.holdfast.lock.spi.TimeSource;
+import dev.holdfast.redis.Keys;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+
+/**
+ * Whether a transport is in use. Heartbeats, Sentinel polls and topology queries run only while it is active, so an idle client
+ * costs the servers next to nothing. Thread-safe.
+ *
+ * <p>A transport is active while a subscriber holds a lease, and for 5 s after it was connected or has sent commands in quick
+ * succession. A single command, such as the poll of a waiter far back in a queue, leaves it idle.
+ */
+public final class Activity {
+
+    /** An idle transport sends one command after this time, so that no proxy or firewall drops its connection. */
+    public static final long KEEP_ALIVE = Duration.ofSeconds(30).toNanos();
+
+    private static final long LINGER = Duration.ofSeconds(5).toNanos();
+
+    /** Commands this close together count as one: a script and its text after NOSCRIPT, or a lock and its unlock. */
+    private static final long BURST = Duration.ofMillis(100).toNanos();
+
+    /** Two bursts this close together make a transport active. Longer than the polls of a waiter near the front are apart. */
+    private static final long QUICK_SUCCESSION = Duration.ofSeconds(2).toNanos();
+
+    private record Subscriber(String channel, Runnable resumed, LeaseHolder holder) {}
+
+    private final TimeSource time;
+    private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
+    private volatile long lastBurst;
+    private volatile long activeUntil;
+
+    /** Creates an activity that is active, as after a reconnect. */
+    public Activity(TimeSource time) {
+        this.time = time;
+        this.lastBurst = time.nanos() - QUICK_SUCCESSION;
+        this.activeUntil = time.nanos() + LINGER;
+    }
+
+    /** Counts a command of a caller. */
+    public void commandSent() {
+        long now = time.nanos();
+        long pause = now - lastBurst;
+        if (pause < BURST) return;
+        lastBurst = now;
+        if (pause < QUICK_SUCCESSION) activeUntil = now + LINGER;
+    }
+
+    /** A connection was reopened, and may lead to another server. */
+    void reconnected() {
+        activeUntil = time.nanos() + LINGER;
+    }
+
+    /**
+     * Counts a subscriber for as long as it is subscribed.
+     *
+     * @param resumed its callback, which may be a {@link LeaseHolder}
+     * @return closes the given subscription
+     */
+    public Subscription track(String channel, Runnable resumed, Subscription subscription) {
+        Subscriber subscriber = new Subscriber(channel, resumed, LeaseHolder.of(resumed));
+        subscribers.add(subscriber);
+        return () -> {
+            subscribers.remove(subscriber);
+            subscription.close();
+        };
+    }
+
+    /** Whether the background checks have to run. */
+    public boolean isActive() {
+        return time.nanos() - activeUntil < 0 || subscribers.stream().anyMatch(each -> each.holder.holds(name -> true));
+    }
+
+    /** Whether no caller has sent a command for as long as {@link #KEEP_ALIVE}. */
+    boolean needsKeepAlive() {
+        return time.nanos() - lastBurst >= KEEP_ALIVE;
+    }
+
+    /** Whether a lock client holds a lease on a name that matches. */
+    public boolean holds(Predicate<String> names) {
+        return subscribers.stream().anyMatch(each -> isLockClient(each) && each.holder.holds(names));
+    }
+
+    /** Has the lock clients revalidate their leases, under the same owner ids. */
+    void revalidate() {
+        Gaps.runWithoutGap(
+                () -> subscribers.stream().filter(Activity::isLockClient).forEach(each -> each.resumed.run()));
+    }
+
+    private static boolean isLockClient(Subscriber subscriber) {
+        return subscriber.channel.contains(Keys.channel(""));
+    }
+}

@@ -1,0 +1,150 @@
+package dev.holdfast.redis.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.holdfast.redis.failover.FakeSentinelGroup.Client;
+import dev.holdfast.redis.failover.FakeSentinelGroup.Execution;
+import dev.holdfast.redis.testing.FakeNetwork.Link;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Clients behind Sentinels that go idle and wake up, in virtual time. */
+class IdleClientTest {
+
+    private final FakeSentinelGroup group = new FakeSentinelGroup();
+    private final Client client = group.client();
+
+    @BeforeEach
+    void goIdle() {
+        client.holds = false;
+        group.advance(60_000);
+        group.sentinels.forEach(each -> each.polls = 0);
+        group.old.commands = 0;
+    }
+
+    private int polls() {
+        return group.sentinels.get(0).polls;
+    }
+
+    private void assertServedBy(FakeSentinelGroup.Server server, CompletableFuture<List<String>> call, long millis) {
+        group.advance(millis);
+        assertThat(call).isCompletedWithValue(List.of(server.address.toString()));
+    }
+
+    @Test
+    void anIdleClientPollsNoSentinelAndPingsOnceInThirtySecondsAtMost() {
+        group.advance(600_000);
+        assertThat(polls()).isZero();
+        assertThat(group.old.commands).isBetween(12, 20);
+        assertThat(group.old.executed).isEmpty();
+    }
+
+    @Test
+    void theFirstCallTakesOneRoundTripMoreAndStartsNoPolling() {
+        assertServedBy(group.old, client.grant(), 4);
+        group.advance(60_000);
+        assertThat(polls()).isEqualTo(1);
+    }
+
+    @Test
+    void callsThatWaitForThePollKeepTheirOrder() {
+        var unusedGrant = client.grant();
+        assertServedBy(group.old, client.renew(), 4);
+        assertThat(group.old.executed).extracting(Execution::what).containsExactly("grant", "renew");
+    }
+
+    @Test
+    void frequentCallsKeepTheViewFresh() {
+        for (int i = 0; i < 3; i++) assertServedBy(group.old, client.grant(), 1500);
+        for (int i = 0; i < 20; i++) {
+            assertServedBy(group.old, client.grant(), 2);
+            group.advance(1500);
+        }
+    }
+
+    @Test
+    void aClientThatHoldsALeaseFollowsASwitchOverWithoutSendingAnything() {
+        client.holds = true;
+        group.promote(0);
+        group.advance(700);
+        assertThat(client.toNext.subscriptions()).isEqualTo(1);
+    }
+
+    @Test
+    void anIdleClientWhosePrimaryDiesFollowsTheFailoverAndRestsAgain() {
+        client.toOld.refuse();
+        group.advance(10_000);
+        assertThat(polls()).isBetween(3, 6);
+        group.promote(0, 1, 2);
+        group.advance(3000);
+        assertThat(client.transport.connectionStatus().connected()).isTrue();
+        int polls = polls();
+        group.advance(60_000);
+        assertThat(polls()).isEqualTo(polls);
+    }
+
+    @Test
+    void connectionsThatWereDroppedWhileIdleAreNotTakenForSilentSentinels() {
+        client.toSentinels.forEach(Link::forgetConnections);
+        group.promote(0, 1, 2);
+        var unused = client.grant();
+        group.advance(5000);
+        assertThat(group.old.executed).isEmpty();
+        assertServedBy(group.next, client.grant(), 5);
+    }
+
+    @Test
+    void withoutSentinelsOnlyTheFirstCallIsDelayed() {
+        client.toSentinels.forEach(Link::blackhole);
+        assertServedBy(group.old, client.grant(), 1100);
+        for (int i = 0; i < 20; i++) {
+            group.advance(7300);
+            assertServedBy(group.old, client.grant(), 2);
+        }
+    }
+
+    @Test
+    void sentinelsThatWereSilentBeforeAPauseAreAskedAfterIt() {
+        client.toSentinels.forEach(Link::refuse);
+        assertServedBy(group.old, client.grant(), 110);
+        client.toSentinels.forEach(Link::heal);
+        group.promote(0, 1, 2);
+        client.process.pause(Duration.ofSeconds(5));
+        var unused = client.grant();
+        group.advance(100);
+        assertThat(group.old.executed).hasSize(1);
+    }
+
+    /** Clients hold, call and rest at random, while the old primary goes on taking writes after a switch-over. */
+    @Test
+    void theOldAndTheNewPrimaryNeverBothServeClientsThatWakeUp() {
+        for (int seed = 0; seed < 60; seed++) {
+            Random random = new Random(seed);
+            FakeSentinelGroup group = new FakeSentinelGroup();
+            List<Client> clients = Stream.generate(group::client).limit(6).toList();
+            clients.forEach(each -> each.holds = false);
+            int switchOver = 100 + random.nextInt(200);
+            for (int step = 0; step < switchOver + 300; step++) {
+                if (step == switchOver) group.promote(random.nextInt(3));
+                for (int i = 0; i < clients.size(); i++) {
+                    Client each = clients.get(i);
+                    if (random.nextInt(5 + 20 * i) != 0) continue;
+                    each.holds = random.nextInt(5) == 0;
+                    var unused = random.nextBoolean() ? each.grant() : each.renew();
+                }
+                group.advance(100);
+            }
+            long firstGrant = group.next.executed.stream()
+                    .filter(each -> each.what().equals("grant"))
+                    .mapToLong(Execution::millis)
+                    .min()
+                    .orElseThrow();
+            assertThat(group.old.executed).as("seed " + seed).allMatch(each -> each.millis() < firstGrant);
+        }
+    }
+}
