@@ -47,7 +47,7 @@ import picocli.CommandLine.Spec;
             "Without options, it measures everything on docs/performance.md in about half an hour, and rewrites that page. "
                     + "The full report is saved under target/bench after every step.",
             "",
-            "The fleet benchmarks start their own servers, and need a limit of 10 000 open files (ulimit -Hn).",
+            "The fleet benchmarks start their own servers, and need a limit of 15 000 open files (ulimit -Hn).",
             ""
         },
         exitCodeListHeading = "%nExit codes:%n",

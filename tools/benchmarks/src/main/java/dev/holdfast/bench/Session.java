@@ -29,9 +29,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
@@ -69,6 +71,7 @@ final class Session implements AutoCloseable {
     private final @Nullable Path profiles;
     private final PrintWriter out;
     private final Figures figures = new Figures();
+    private final Set<String> printed = new HashSet<>();
 
     /**
      * Starts a server, unless one is given.
@@ -171,7 +174,8 @@ final class Session implements AutoCloseable {
                     String values = cost.values().keySet().stream()
                             .map(metric -> metric.label() + ": " + cost.text(metric))
                             .collect(Collectors.joining("; "));
-                    print(curve.id() + ", " + library + ", " + size + " clients: " + values);
+                    String line = curve.id() + ", " + library + ", " + size + " clients: " + values;
+                    if (printed.add(line)) print(line);
                 }));
     }
 

@@ -56,7 +56,8 @@ final class FleetTable {
             cells.add(Numbers.whole(ours.get(metric)) + " (" + Numbers.whole(theirs.get(metric)) + ")");
             if (isMore(ours, theirs, metric)) losses.add(metric.title().replace("/client", ""));
         }
-        table.row(row.words(), cells.stream());
+        boolean failures = ours.get(Metric.ERRORS) > 0 || theirs.get(Metric.ERRORS) > 0;
+        table.row(row.words() + (failures ? " (with failed calls)" : ""), cells.stream());
         if (!losses.isEmpty()) behind.add(row.words() + " (" + String.join(", ", losses) + ")");
     }
 

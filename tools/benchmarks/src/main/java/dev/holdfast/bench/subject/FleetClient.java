@@ -16,6 +16,7 @@ import org.redisson.Redisson;
 import org.redisson.api.RLock;
 import org.redisson.api.RPermitExpirableSemaphore;
 import org.redisson.api.RedissonClient;
+import org.redisson.config.BaseConfig;
 import org.redisson.config.Config;
 
 /**
@@ -52,27 +53,33 @@ public interface FleetClient {
         return () -> of(Redisson.create(config(uri).setEventLoopGroup(eventLoop).setExecutor(callbacks)));
     }
 
-    /** Redisson's defaults, except for 1 idle connection per pool: with 24, a thousand clients exceed {@code maxclients}. */
+    /**
+     * Redisson's defaults, with two exceptions. Pools keep 1 idle connection: with 24, a thousand clients exceed {@code
+     * maxclients}. The timeouts are long, so that a backlog in the shared event loop causes no retries.
+     */
     private static Config config(String uri) {
         URI parsed = URI.create(uri);
         String[] addresses = Stream.of(parsed.getAuthority().split(","))
                 .map(address -> "redis://" + address)
                 .toArray(String[]::new);
         Config config = new Config();
+        BaseConfig<?> servers;
         if (parsed.getFragment() != null) {
-            config.useSentinelServers()
+            servers = config.useSentinelServers()
                     .setMasterName(parsed.getFragment())
                     .addSentinelAddress(addresses)
                     .setMasterConnectionMinimumIdleSize(1)
                     .setSlaveConnectionMinimumIdleSize(1);
         } else if (addresses.length > 1) {
-            config.useClusterServers()
+            servers = config.useClusterServers()
                     .addNodeAddress(addresses)
                     .setMasterConnectionMinimumIdleSize(1)
                     .setSlaveConnectionMinimumIdleSize(1);
         } else {
-            config.useSingleServer().setAddress(uri).setConnectionMinimumIdleSize(1);
+            servers = config.useSingleServer().setAddress(uri).setConnectionMinimumIdleSize(1);
         }
+        servers.setTimeout(30_000);
+        servers.setSubscriptionTimeout(30_000);
         return config;
     }
 

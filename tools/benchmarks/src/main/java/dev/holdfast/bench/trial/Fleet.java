@@ -24,12 +24,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * What many clients cost the servers, for Holdfast and Redisson. Each library and fleet size has its own servers, so all
+ * What many clients cost the servers, for Holdfast and Redisson. Each library and fleet size has its own servers, so they
  * can be counted at once. The load of servers without clients is subtracted.
  *
  * @param activities measured one after the other, with the same clients
+ * @param heavy whether the libraries take turns, because both at once would saturate two cores
  */
-public record Fleet(String id, String title, Supplier<Deployment> servers, List<Activity> activities) {
+public record Fleet(String id, String title, Supplier<Deployment> servers, List<Activity> activities, boolean heavy) {
 
     /** What all clients do. */
     public enum Activity {
@@ -57,16 +58,16 @@ public record Fleet(String id, String title, Supplier<Deployment> servers, List<
     private static final List<String> JVM_OPTIONS = List.of("-Xmx2g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
     /** Starting the servers and connecting 1 000 clients takes about this long on two cores. */
-    private static final Duration SETUP = Duration.ofSeconds(25);
+    private static final Duration SETUP = Duration.ofSeconds(15);
 
     public static List<Fleet> all() {
         List<Activity> quiet = List.of(Activity.IDLE, Activity.WAITING);
         return List.of(
-                new Fleet("fleet-single", "One server", Deployment::single, quiet),
-                new Fleet("fleet-sentinel", "Sentinel", Deployment::sentinel, quiet),
-                new Fleet("fleet-cluster", "Cluster", Deployment::cluster, quiet),
-                new Fleet("fleet-single", "One server", Deployment::single, List.of(Activity.LOCK)),
-                new Fleet("fleet-single", "One server", Deployment::single, List.of(Activity.SEMAPHORE)));
+                new Fleet("fleet-single", "One server", Deployment::single, quiet, false),
+                new Fleet("fleet-sentinel", "Sentinel", Deployment::sentinel, quiet, true),
+                new Fleet("fleet-cluster", "Cluster", Deployment::cluster, quiet, false),
+                new Fleet("fleet-single", "One server", Deployment::single, List.of(Activity.LOCK), true),
+                new Fleet("fleet-single", "One server", Deployment::single, List.of(Activity.SEMAPHORE), true));
     }
 
     /** The ids of its results. */
@@ -78,9 +79,8 @@ public record Fleet(String id, String title, Supplier<Deployment> servers, List<
         return id + "-" + activity.name().toLowerCase(Locale.ROOT);
     }
 
-    /** Busy fleets would take the processors from each other, so there the libraries take turns. */
     private List<List<Subject>> turns() {
-        return activities.get(0).isBusy() ? LIBRARIES.stream().map(List::of).toList() : List.of(LIBRARIES);
+        return heavy ? LIBRARIES.stream().map(List::of).toList() : List.of(LIBRARIES);
     }
 
     /** By default 12 s, in which a client stops its heartbeat and a waiter slows down. */
@@ -95,7 +95,7 @@ public record Fleet(String id, String title, Supplier<Deployment> servers, List<
 
     /** The expected duration, for rounds of this length. */
     public Duration estimate(Duration round) {
-        Duration total = activities.get(0).isBusy() ? SETUP.dividedBy(2) : SETUP;
+        Duration total = SETUP;
         for (Activity activity : activities) total = total.plus(settling(round)).plus(window(activity, round));
         return total.multipliedBy(turns().size());
     }
@@ -153,7 +153,7 @@ public record Fleet(String id, String title, Supplier<Deployment> servers, List<
         cost.with(Metric.CONNECTIONS, cost.get(Metric.CONNECTIONS) / clients);
         double holds = (after.holds - before.holds) / after.secondsSince(before);
         if (holds > 0) cost.with(Metric.THROUGHPUT, holds).with(Metric.PER_HOLD, cost.get(Metric.COMMAND_RATE) / holds);
-        if (after.errors > 0) cost.with(Metric.ERRORS, (double) after.errors);
+        if (after.errors > before.errors) cost.with(Metric.ERRORS, (double) (after.errors - before.errors));
         return Sample.median(List.of(cost));
     }
 

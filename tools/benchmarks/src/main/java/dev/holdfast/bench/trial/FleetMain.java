@@ -31,7 +31,7 @@ final class FleetMain {
 
     record Count() implements Request {}
 
-    /** Acquisitions and failed calls so far, by fleet size. */
+    /** Total acquisitions and failed calls, by fleet size. */
     record Counts(Map<Integer, Long> holds, Map<Integer, Long> errors) {}
 
     private static final ScheduledExecutorService TIMER = Executors.newSingleThreadScheduledExecutor();
@@ -49,11 +49,21 @@ final class FleetMain {
                     FleetClient client = factory.get();
                     client.lock("own:" + number)
                             .thenCompose(Hold::release)
+                            .handle((released, failure) -> failure == null ? 0 : errors.incrementAndGet())
                             .toCompletableFuture()
                             .join();
                     return client;
                 })
                 .toList();
+    }
+
+    /** One client every 2 ms: a thousand subscriptions at once would time out in the shared event loop. */
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private void start(Activity activity) {
+        for (int number = 0; number < clients.size(); number++) {
+            FleetClient client = clients.get(number);
+            TIMER.schedule(() -> loop(client, activity), 2L * number, TimeUnit.MILLISECONDS);
+        }
     }
 
     /** Acquires, holds, releases and queues again, until the JVM ends. */
@@ -94,8 +104,7 @@ final class FleetMain {
                         .forEach((size, uri) ->
                                 fleets.put(size, new FleetMain(size, FleetClient.factory(connect.subject(), uri))));
             } else if (request instanceof Start start && start.activity() != Activity.IDLE) {
-                for (FleetMain fleet : fleets.values())
-                    fleet.clients.forEach(client -> fleet.loop(client, start.activity()));
+                fleets.values().forEach(fleet -> fleet.start(start.activity()));
             }
             Counts counts = new Counts(new HashMap<>(), new HashMap<>());
             fleets.forEach((size, fleet) -> {
