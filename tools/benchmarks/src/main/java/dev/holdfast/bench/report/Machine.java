@@ -32,7 +32,7 @@ public final class Machine {
         facts.put("processors", system.getAvailableProcessors() + " x " + processor());
         facts.put("memory", (system.getTotalMemorySize() >> 30) + " GiB");
         facts.put("system", system.getName() + " " + system.getVersion() + ", " + system.getArch());
-        facts.put("Java", System.getProperty("java.vm.name") + " " + Runtime.version());
+        facts.put("Java", "Java " + Runtime.version());
         facts.put("versions", versions());
         facts.put("server", server);
         facts.put("rounds", rounds);

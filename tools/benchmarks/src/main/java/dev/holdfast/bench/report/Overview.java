@@ -113,7 +113,7 @@ public final class Overview {
                                 + "` generates this page, and a detailed report under `target/bench`. The libraries take turns on one server,"
                                 + " and each figure is the median of the rounds. Compare ratios: absolute figures depend on the machine."));
         text.append('\n')
-                .append(item("Setup: " + facts("processors", "memory", "server", "Java", "rounds")))
+                .append(item("Setup: " + facts("processors", "server", "Java", "rounds")))
                 .append(item("Versions: " + facts("versions")));
         if (!facts("note").isEmpty()) text.append(item("Note: " + facts("note")));
         if (!figures.failures().isEmpty()) {
