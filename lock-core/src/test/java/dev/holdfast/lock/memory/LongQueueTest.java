@@ -42,6 +42,9 @@ class LongQueueTest extends Contract implements InMemory {
         }
     }
 
+    /** A field, because a lease that is garbage is no longer renewed. */
+    private final List<Waiter> waiters = new ArrayList<>();
+
     private CompletionStage<? extends Lease> acquire(Wanted wanted, Peer peer) {
         return switch (wanted) {
             case LOCK -> peer.lock(name, renewed()).acquireAsync();
@@ -52,7 +55,6 @@ class LongQueueTest extends Contract implements InMemory {
     }
 
     private List<Waiter> queue(Wanted wanted, int length) {
-        List<Waiter> waiters = new ArrayList<>();
         for (int i = 0; i < length; i++) {
             Peer peer = peer();
             waiters.add(new Waiter(peer, acquire(wanted, peer).toCompletableFuture()));
