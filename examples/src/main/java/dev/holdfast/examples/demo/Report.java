@@ -49,11 +49,11 @@ final class Report {
                 number(settings.orders().items().size()),
                 number(settings.stock()));
         out.printf(
-                "%d workers with %d threads each for %d s, lease %d ms, %s at %s%n",
+                "%d workers with %d threads each for %d s, lease %s, %s at %s%n",
                 settings.workers(),
                 settings.threads(),
                 settings.seconds(),
-                settings.leaseMillis(),
+                Text.seconds(settings.leaseMillis() * 1_000),
                 servers.name(),
                 Workshop.hidden(servers.uri()));
         servers.layout().forEach(line -> out.println("  " + line));

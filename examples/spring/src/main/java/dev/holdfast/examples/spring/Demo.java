@@ -54,11 +54,15 @@ final class Demo {
             try {
                 return await(new StringRedisTemplate(connections), instances);
             } finally {
-                for (ChildJvm instance : instances) instance.terminate();
-                for (ChildJvm instance : instances) instance.waitFor(10_000);
+                stop(instances);
                 connections.destroy();
             }
         }
+    }
+
+    private static void stop(List<ChildJvm> instances) throws InterruptedException {
+        for (ChildJvm instance : instances) instance.terminate();
+        for (ChildJvm instance : instances) instance.waitFor(10_000);
     }
 
     private static ChildJvm start(String name, LocalRedis server) throws IOException {
@@ -90,6 +94,7 @@ final class Demo {
         }
         // Another round of each instance, in which an order could be paid twice.
         Thread.sleep(1_500);
+        stop(instances); // so that their output does not follow the verdict
         return report(redis);
     }
 

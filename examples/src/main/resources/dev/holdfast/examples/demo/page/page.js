@@ -134,10 +134,10 @@ function queueRow(account, holder, waiters, now) {
   const chips = make('span', 'chips');
   chips.setAttribute('aria-hidden', 'true');
   chips.append(
-    holder ? chip(holder.worker, holder.thread, 'holder') : make('span', 'chip', 'handoff'),
+    holder ? chip(holder.worker, holder.thread, 'holder') : make('span', 'chip', 'no live holder'),
     make('span', 'behind', '←'),
     ...waiters.map(({ worker, thread }) => chip(worker, thread)));
-  const text = ` is ${holder ? 'held by ' + named(holder) : 'being handed off'}; waiting: `
+  const text = ` is ${holder ? 'held by ' + named(holder) : 'without a live holder'}; waiting: `
     + waiters.map(waiter => `${named(waiter)} for ${millis(1000 * (now - waiter.since))} ms`).join('; ');
   row.append(lock, make('span', 'unseen', text), chips);
   return row;

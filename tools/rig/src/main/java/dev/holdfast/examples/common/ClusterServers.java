@@ -22,7 +22,7 @@ public final class ClusterServers implements Servers {
 
     @Override
     public String name() {
-        return "a Redis Cluster of its own, 3 primaries with a replica each";
+        return "local Redis Cluster (3 primaries with one replica each)";
     }
 
     @Override

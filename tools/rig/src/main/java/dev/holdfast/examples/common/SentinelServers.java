@@ -22,7 +22,7 @@ public final class SentinelServers implements Servers {
 
     @Override
     public String name() {
-        return "a primary, 2 replicas and 3 Sentinels of its own";
+        return "local primary with 2 replicas and 3 Sentinels";
     }
 
     @Override

@@ -101,9 +101,9 @@ public interface Servers extends AutoCloseable {
     /** Starts a server for the run. */
     static Servers start() {
         try {
-            return start("a redis-server of its own", 1, LocalRedis::start);
+            return start("local redis-server", 1, LocalRedis::start);
         } catch (UncheckedIOException failure) {
-            String hint = "; give the address of a running one with --redis";
+            String hint = "; use --redis to connect to a running server";
             throw new UncheckedIOException(failure.getMessage() + hint, failure.getCause());
         }
     }
