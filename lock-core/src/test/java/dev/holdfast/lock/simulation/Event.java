@@ -69,6 +69,8 @@ enum Event {
     RESET,
     SLOW_LINK,
     DEAFNESS,
+    /** The first command of a client that was idle during a failover. */
+    WAKE_UP_AFTER_FAILOVER(LOCK, SEMAPHORE, READ_WRITE, SEVERAL, RETENTION),
     PAUSE,
     SUSPENSION,
     KILL,

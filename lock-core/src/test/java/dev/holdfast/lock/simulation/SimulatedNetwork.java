@@ -46,6 +46,10 @@ final class SimulatedNetwork implements LeaseStore {
     private Subscription subscription = () -> {};
     private boolean deaf;
     private boolean down;
+
+    /** Whether the client was idle during a failover, and has sent nothing since. */
+    private boolean asleep;
+
     private int connection;
     private long lastRequest;
     private long lastReply;
@@ -83,7 +87,28 @@ final class SimulatedNetwork implements LeaseStore {
         simulation.after(forMillis, this::hearAgain);
     }
 
+    /**
+     * Another server has taken over. A client that holds or awaits something reconnects. An idle one runs no heartbeat: it has no
+     * subscription, and learns of the gap only some time after its next command.
+     */
+    void failOver(boolean idle, long forMillis) {
+        if (idle) {
+            asleep = deaf = true;
+            if (server.knowsListeners()) subscription.close();
+        } else {
+            reset(forMillis);
+            deafen(true, forMillis);
+        }
+    }
+
+    private void wakeUp() {
+        asleep = false;
+        simulation.eventCounts.count(Event.WAKE_UP_AFTER_FAILOVER);
+        simulation.after(simulation.random.nextInt(3000), this::hearAgain);
+    }
+
     void hearAgain() {
+        asleep = false;
         if (process.isDead() || !deaf) return;
         deaf = false;
         subscription.close();
@@ -317,6 +342,7 @@ final class SimulatedNetwork implements LeaseStore {
         Command what = new Command(verb, name, owner, number);
         CompletableFuture<T> reply = new CompletableFuture<>();
         if (process.isDead()) return reply;
+        if (asleep) wakeUp();
         if (down || chance(simulation.faults.lost() / 8)) {
             simulation.log(process, what, " refused");
             if (!down) simulation.plainLock.commandLost(process);

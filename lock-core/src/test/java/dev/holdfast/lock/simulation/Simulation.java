@@ -1,5 +1,6 @@
 package dev.holdfast.lock.simulation;
 
+import dev.holdfast.lock.EngineAccess;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.spi.Reply;
 import dev.holdfast.lock.testing.VirtualTime;
@@ -254,6 +255,7 @@ final class Simulation {
     private void startFaults() {
         every(faults.resets(), () -> anybody().network().reset(faults.length(random, 1)));
         every(faults.deafness(), () -> anybody().network().deafen(random.nextBoolean(), faults.length(random, 1)));
+        every(scenario == Scenario.QUORUM ? 0 : faults.deafness() * 4, this::failOver);
         every(faults.pauses(), () -> anybody().pause(faults.length(random, 3), false));
         every(
                 faults.mild() ? faults.lease() * 2 : 0,
@@ -273,9 +275,18 @@ final class Simulation {
             checker.sizesWereLost();
             checker.queuesWereLost();
             checker.leasesWereLost();
+            // A lagging replica has taken over.
+            if (random.nextBoolean()) failOver();
         });
         every(faults.clockJumps(), this::jumpServerClock);
         every(resized ? faults.lease() * 2 : 0, this::resize);
+    }
+
+    private void failOver() {
+        log(null, "another server takes over");
+        int length = faults.length(random, 1);
+        for (SimulatedProcess process : processes)
+            if (!process.isDead()) process.network().failOver(EngineAccess.names(process.locks) == 0, length);
     }
 
     private SimulatedServer anyServer() {
