@@ -3,6 +3,8 @@ package dev.holdfast;
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Backoff;
 import dev.holdfast.lock.internal.CallbackExecutors;
+import dev.holdfast.lock.internal.DelayedCommands;
+import dev.holdfast.lock.internal.Gaps;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.ForwardingTransport;
@@ -24,21 +26,22 @@ import org.jspecify.annotations.Nullable;
  * The lock client's transport in a {@link Holdfast}. It saves the pub/sub connection of an application that only counts.
  *
  * <p>The lock client subscribes at startup, so that a missing ACL permission fails the start. If it runs no script in the next
- * 5 s, its subscription is suspended. Its first script restores the subscription for good, in the background. To the lock client
- * that is a reconnect: waiters poll, and holders revalidate their leases.
+ * 5 s, its subscription is suspended. Its first script restores the subscription for good. Scripts wait for that, because a
+ * waiter without a subscription is skipped; but only for a second, because a plain lock would need no second connection.
  */
 final class OnDemandSubscription {
 
     private static final System.Logger LOG = AsyncLog.of("dev.holdfast.redis");
 
-    private static final Duration UNUSED_FOR = Duration.ofSeconds(5);
+    private static final long UNUSED_FOR = Duration.ofSeconds(5).toNanos();
+    private static final long LONGEST_DELAY = Duration.ofSeconds(1).toNanos();
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(5));
-    private static final CompletableFuture<@Nullable Void> DONE = CompletableFuture.completedFuture(null);
     private static final Subscription CLOSED = () -> {};
 
     private enum State {
         UNUSED,
         SUSPENDED,
+        RESTORING,
         USED
     }
 
@@ -47,12 +50,8 @@ final class OnDemandSubscription {
     private final Executor blockingTasks;
     private final AtomicReference<State> state = new AtomicReference<>(State.UNUSED);
     private final AtomicReference<Subscription> current = new AtomicReference<>(() -> {});
-
     private final CompletableFuture<@Nullable Void> suspended = new CompletableFuture<>();
-
-    /** Completes after the first attempt to restore the subscription. */
-    private volatile CompletableFuture<@Nullable Void> restored = DONE;
-
+    private final DelayedCommands delayed = new DelayedCommands();
     private volatile Supplier<Subscription> subscribe = () -> () -> {};
     private volatile Runnable resumed = () -> {};
     private volatile Subscription timer = () -> {};
@@ -72,7 +71,7 @@ final class OnDemandSubscription {
         this.subscribe = () -> transport.subscribe(channel, messages, resumed);
         this.resumed = resumed;
         current.set(subscribe.get());
-        timer = time.schedule(UNUSED_FOR.toNanos(), () -> CallbackExecutors.run(blockingTasks, this::suspend));
+        timer = time.schedule(UNUSED_FOR, () -> CallbackExecutors.run(blockingTasks, this::suspend));
         return () -> {
             current.getAndSet(CLOSED).close();
             timer.close();
@@ -80,20 +79,32 @@ final class OnDemandSubscription {
     }
 
     private void suspend() {
+        if (!state.compareAndSet(State.UNUSED, State.SUSPENDED)) return;
         Subscription open = current.get();
-        CompletableFuture<@Nullable Void> next = new CompletableFuture<>();
-        restored = next;
         try {
-            if (!state.compareAndSet(State.UNUSED, State.SUSPENDED)) next.complete(null);
-            else if (open != CLOSED && current.compareAndSet(open, () -> {})) open.close();
+            if (open != CLOSED && current.compareAndSet(open, () -> {})) open.close();
         } finally {
             suspended.complete(null);
         }
     }
 
-    private void use() {
-        if (state.get() != State.USED && state.getAndSet(State.USED) == State.SUSPENDED)
+    private <T> CompletionStage<T> whenSubscribed(Supplier<CompletionStage<T>> script) {
+        if (state.compareAndSet(State.UNUSED, State.USED)) return script.get();
+        CompletionStage<T> reply = delayed.add(script);
+        if (state.compareAndSet(State.SUSPENDED, State.RESTORING)) {
+            timer = time.schedule(LONGEST_DELAY, this::stopDelaying);
             suspended.thenRun(() -> restoreInBackground(0));
+        }
+        if (state.get() == State.USED) delayed.sendAll();
+        return reply;
+    }
+
+    /** Returns whether scripts were still delayed. */
+    private boolean stopDelaying() {
+        delayed.sendAll();
+        boolean wasDelaying = state.getAndSet(State.USED) == State.RESTORING;
+        delayed.sendAll();
+        return wasDelaying;
     }
 
     private void restoreInBackground(int failures) {
@@ -103,7 +114,7 @@ final class OnDemandSubscription {
             } catch (RuntimeException e) {
                 retry(failures, e);
             } finally {
-                restored.complete(null);
+                stopDelaying();
             }
         });
     }
@@ -112,8 +123,10 @@ final class OnDemandSubscription {
         Subscription none = current.get();
         if (none == CLOSED) return;
         Subscription next = subscribe.get();
-        if (current.compareAndSet(none, next)) resumed.run();
-        else next.close();
+        timer.close();
+        if (!current.compareAndSet(none, next)) next.close();
+        // Scripts have run without the subscription: waiters poll, and holders revalidate.
+        else if (!stopDelaying()) Gaps.runWithoutGap(resumed);
     }
 
     private void retry(int failures, RuntimeException cause) {
@@ -121,8 +134,8 @@ final class OnDemandSubscription {
         if (failures == 0)
             LOG.log(
                     Level.WARNING,
-                    "Cannot open the pub/sub connection, retrying in the background. Until then waiters poll, and holders learn"
-                            + " of a lost lease only at their next renewal: {0}",
+                    "Cannot open the pub/sub connection, retrying in the background. Until then other clients overtake this"
+                            + " one's waiters, and its holders learn of a lost lease only at their next renewal: {0}",
                     cause.getMessage());
         long pause = BACKOFF.nanos(failures, ThreadLocalRandom.current().nextDouble(0.5));
         timer = time.schedule(pause, () -> restoreInBackground(failures + 1));
@@ -147,11 +160,9 @@ final class OnDemandSubscription {
 
         @Override
         public CompletionStage<List<String>> evalsha(Script script, List<String> keys, List<String> args) {
-            use();
-            // A script without keys is a query of the inspector, whose replies arrive by pub/sub. No lock has to wait.
-            return keys.isEmpty() && !restored.isDone()
-                    ? restored.thenCompose(done -> super.evalsha(script, keys, args))
-                    : super.evalsha(script, keys, args);
+            return state.get() == State.USED
+                    ? super.evalsha(script, keys, args)
+                    : whenSubscribed(() -> super.evalsha(script, keys, args));
         }
     }
 }

@@ -83,6 +83,9 @@ class IdleClientsTest {
             each.latch("a", 1).countDown("only");
         }
         connect(counting.uri()).counter("a").increment();
+        RedisServer issuing = open(RedisServer.start());
+        connect(issuing.uri()).ids("a").next();
+        issuing.command("CONFIG", "RESETSTAT");
 
         List<RedisServer> servers = new ArrayList<>(List.of(single, counting));
         Stream.of(cluster.servers(), group.servers(), group.sentinels()).forEach(servers::addAll);
@@ -90,6 +93,12 @@ class IdleClientsTest {
         Awaitility.await()
                 .atMost(MINUTE)
                 .untilAsserted(() -> assertThat(connections(counting)).hasSize(1));
+
+        // A client with a block of ids is not idle: a clone of its process has to notice that it is one.
+        Awaitility.await()
+                .atMost(MINUTE)
+                .untilAsserted(() -> assertThat(issuing.command("INFO", "commandstats"))
+                        .containsPattern("cmdstat_ping:calls=([4-9]|\\d\\d)"));
 
         for (int i = 0; i < uris.size(); i++) {
             LockLease held = used.get(i).lock("a").acquire();

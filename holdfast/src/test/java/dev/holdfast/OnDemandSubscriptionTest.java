@@ -23,8 +23,9 @@ class OnDemandSubscriptionTest {
     private final VirtualTime time = new VirtualTime();
     private final List<String> events = new ArrayList<>();
     private boolean down;
+    private long delay = 1;
     private final RedisTransport transport =
-            OnDemandSubscription.over(new Recorder(), time, task -> time.schedule(1, task));
+            OnDemandSubscription.over(new Recorder(), time, task -> time.schedule(delay, task));
     private final Subscription subscription = transport.subscribe("a", message -> {}, () -> events.add("resumed"));
 
     private void run(RedisTransport on, String... keys) {
@@ -37,33 +38,37 @@ class OnDemandSubscriptionTest {
 
     @Test
     void aClientThatLocksStaysSubscribed() {
-        run(transport, "key");
+        run(transport, "script");
         aMinutePasses();
         assertThat(events).containsExactly("subscribe", "script");
     }
 
     @Test
-    void theFirstLockDoesNotWaitForTheSubscriptionWhichReportsTheGap() {
+    void theFirstScriptsWaitForTheSubscriptionInTheirOrder() {
         aMinutePasses();
-        run(transport, "key");
+        run(transport, "one");
+        run(transport.nodes().get(0), "two");
         aMinutePasses();
         subscription.close();
-        assertThat(events).containsExactly("subscribe", "close", "script", "subscribe", "resumed", "close");
+        assertThat(events).containsExactly("subscribe", "close", "subscribe", "one", "two", "close");
     }
 
     @Test
-    void aQueryOfTheInspectorWaitsForTheSubscription() {
+    void aSlowSubscriptionDelaysScriptsForASecondAndThenReportsTheGap() {
         aMinutePasses();
-        run(transport.nodes().get(0));
+        delay = Duration.ofSeconds(10).toNanos();
+        run(transport, "script");
+        time.advance(Duration.ofSeconds(1));
+        assertThat(events).containsExactly("subscribe", "close", "script");
         aMinutePasses();
-        assertThat(events).containsExactly("subscribe", "close", "subscribe", "resumed", "script");
+        assertThat(events).endsWith("script", "subscribe", "resumed");
     }
 
     @Test
     void aFailedSubscriptionIsRetriedAndHoldsNothingUp() {
         aMinutePasses();
         down = true;
-        run(transport);
+        run(transport, "script");
         aMinutePasses();
         down = false;
         aMinutePasses();
@@ -74,7 +79,7 @@ class OnDemandSubscriptionTest {
     void closingEndsTheRetries() {
         aMinutePasses();
         down = true;
-        run(transport, "key");
+        run(transport, "script");
         aMinutePasses();
         subscription.close();
         assertThat(time.pending()).isZero();
@@ -84,7 +89,7 @@ class OnDemandSubscriptionTest {
 
         @Override
         public CompletionStage<List<String>> evalsha(Script script, List<String> keys, List<String> args) {
-            events.add("script");
+            events.addAll(keys);
             return CompletableFuture.completedFuture(List.of());
         }
 

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 /** Ids in Redis: the mode and the next free id of a name, at {@code holdfast:{NAME}:ids}. */
 final class RedisIdStore implements IdStore {
 
+    /** Transports recognise it by its name, and then keep checking their connection: see {@code Activity}. */
     private static final Script LEASE = Script.load(RedisIdStore.class, "id_lease.lua");
 
     private final RedisCounterStore store;

@@ -55,7 +55,7 @@ public final class ClusterTransport implements RedisTransport {
     private final TimeSource time;
     private final Duration timeout;
     private final Activity activity;
-    private final Subscription evictionPolls;
+    private final Subscription checks;
     private final NodeTable nodes;
     private final TopologyRefresher refresher;
     private final ClusterSubscriptions subscriptions;
@@ -78,7 +78,7 @@ public final class ClusterTransport implements RedisTransport {
         this.timeout = timeout;
         activity = new Activity(time);
         nodes = new NodeTable(connector, seeds, activity, time, timeout);
-        evictionPolls = EvictionWatch.schedule(time, nodes::pollEvictions);
+        checks = EvictionWatch.schedule(time, this::check);
         subscriptions = new ClusterSubscriptions(
                 connector, nodes, attempt, activity, time, blockingTasks, this::refreshTopology);
         refresher = new TopologyRefresher(time, activity, () -> nodes.toQuery(subscriptions.node()), topology -> {
@@ -130,11 +130,13 @@ public final class ClusterTransport implements RedisTransport {
 
     @Override
     public CompletionStage<List<String>> evalsha(Script script, List<String> keys, List<String> args) {
+        activity.commandSent(script, keys);
         return run("EVALSHA", script.digest(server()), keys, args);
     }
 
     @Override
     public CompletionStage<List<String>> eval(Script script, List<String> keys, List<String> args) {
+        activity.commandSent(script, keys);
         return run("EVAL", script.text(server()), keys, args);
     }
 
@@ -147,6 +149,7 @@ public final class ClusterTransport implements RedisTransport {
     @Override
     public CompletionStage<Waited> evalThenWait(
             Script script, List<String> keys, List<String> args, Copies wanted, Duration timeout) {
+        activity.commandSent(script, keys);
         String text = script.text(server());
         NodeOperation<Waited> operation = (node, asking) ->
                 node.replicationWaits().run(new ReplicationWaits.ScriptCall(text, keys, args, asking), wanted, timeout);
@@ -188,10 +191,17 @@ public final class ClusterTransport implements RedisTransport {
     @Override
     public void close() {
         if (!closed.compareAndSet(false, true)) return;
-        evictionPolls.close();
+        checks.close();
         refresher.close();
         subscriptions.close();
         nodes.close();
+    }
+
+    private void check() {
+        nodes.pollEvictions();
+        // Always the same node: it takes two timeouts in a row to drop a connection.
+        if (activity.hasIdBlocks())
+            nodes.primaries().stream().findFirst().ifPresent(node -> node.command(List.of("PING")));
     }
 
     private void refreshTopology() {
@@ -223,7 +233,6 @@ public final class ClusterTransport implements RedisTransport {
         }
 
         CompletionStage<T> send() {
-            activity.commandSent();
             Node node = slot < 0 ? nodes.any() : nodes.ownerOf(slot);
             if (closed.get()) reply.completeExceptionally(ServerTransport.closedFailure());
             else if (node == null) fail(BackendUnavailableException.transientFailure("no node has slot " + slot, null));
@@ -265,6 +274,7 @@ public final class ClusterTransport implements RedisTransport {
 
         @Override
         public CompletionStage<List<String>> evalsha(Script script, List<String> keys, List<String> args) {
+            cluster.activity.commandSent(script, keys);
             return send("EVALSHA", script.digest(server()), keys, args);
         }
 

@@ -5,6 +5,7 @@ import dev.holdfast.lock.internal.LeaseHolder;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.Keys;
+import dev.holdfast.redis.Script;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -30,12 +31,16 @@ public final class Activity {
     /** Two bursts this close together make a transport active. Longer than the polls of a waiter near the front are apart. */
     private static final long QUICK_SUCCESSION = Duration.ofSeconds(2).toNanos();
 
+    /** The script that leases a block of ids. */
+    private static final String ID_LEASE = "id_lease.lua";
+
     private record Subscriber(String channel, Runnable resumed, LeaseHolder holder) {}
 
     private final TimeSource time;
     private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
     private volatile long lastBurst;
     private volatile long activeUntil;
+    private volatile boolean hasIdBlocks;
 
     /** Creates an activity that is active, as after a reconnect. */
     public Activity(TimeSource time) {
@@ -45,8 +50,11 @@ public final class Activity {
     }
 
     /** Counts a command of a caller. */
-    public void commandSent() {
+    public void commandSent(Script script, List<String> keys) {
         long now = time.nanos();
+        // A script without keys is a query of the inspector, whose replies need a working pub/sub connection.
+        if (keys.isEmpty()) activeUntil = now + LINGER;
+        if (!hasIdBlocks && script.toString().equals(ID_LEASE)) hasIdBlocks = true;
         long pause = now - lastBurst;
         if (pause < BURST) return;
         lastBurst = now;
@@ -76,6 +84,14 @@ public final class Activity {
     /** Whether the background checks have to run. */
     public boolean isActive() {
         return time.nanos() - activeUntil < 0 || subscribers.stream().anyMatch(each -> each.holder.holds(name -> true));
+    }
+
+    /**
+     * Whether the client may have a block of ids. It issues those without a command, so a clone of its process would repeat them
+     * until its connection is found broken. Such a client pings every 2 s.
+     */
+    public boolean hasIdBlocks() {
+        return hasIdBlocks;
     }
 
     /** Whether no caller has sent a command for as long as {@link #KEEP_ALIVE}. */

@@ -33,6 +33,7 @@ public final class EvictionWatch {
     private final Activity activity;
     private volatile boolean pointless;
     private volatile boolean policyKnown;
+    private volatile boolean counted;
 
     /** The server's count at the last revalidation. 0 before the first poll, since a lease may be older than that poll. */
     private volatile long known;
@@ -56,7 +57,7 @@ public final class EvictionWatch {
 
     /** The connection was opened again, and may lead to another server. */
     public void reopened() {
-        pointless = policyKnown = false;
+        pointless = policyKnown = counted = false;
         known = 0;
     }
 
@@ -98,10 +99,12 @@ public final class EvictionWatch {
             // The rest is noticed by a later poll.
             if (time.nanos() - revalidated < SHORTEST) return;
             revalidated = time.nanos();
-            if (!pointless) warn(evicted);
+            // The first count may be from before this client started.
+            if (counted) warn(evicted);
             activity.revalidate();
         }
         known = count;
+        counted = true;
     }
 
     private void warn(long keys) {

@@ -32,7 +32,7 @@ public final class ServerTransport implements RedisTransport {
     private final RoleCheck role;
     private final Activity activity;
     private final EvictionWatch evictions;
-    private final Subscription evictionPolls;
+    private final Subscription checks;
     private final Subscription keepAlives;
 
     /** What was wrong with the server after the last reconnect, so that it is not said again and again. */
@@ -58,7 +58,10 @@ public final class ServerTransport implements RedisTransport {
         this.replicationWaits = new ReplicationWaits(connection::openAnother);
         this.activity = activity;
         this.evictions = new EvictionWatch(connection, time, activity);
-        this.evictionPolls = EvictionWatch.schedule(time, () -> evictions.poll(name -> true));
+        this.checks = EvictionWatch.schedule(time, () -> {
+            evictions.poll(name -> true);
+            if (activity.hasIdBlocks()) connection.command(List.of("PING"));
+        });
         this.keepAlives = PeriodicTask.start(time, Activity.KEEP_ALIVE, Activity.KEEP_ALIVE * 3 / 2, () -> {
             if (activity.needsKeepAlive()) connection.command(List.of("PING"));
         });
@@ -91,23 +94,26 @@ public final class ServerTransport implements RedisTransport {
         List<String> command = script.command(keys, args);
         Supplier<CompletionStage<List<String>>> whole =
                 () -> connection.run("EVALSHA", script.digest(traits), keys, args);
-        return toPrimary(command == null ? whole : () -> shortcuts.run(command, args, whole));
+        return toPrimary(script, keys, command == null ? whole : () -> shortcuts.run(command, args, whole));
     }
 
     @Override
     public CompletionStage<List<String>> eval(Script script, List<String> keys, List<String> args) {
-        return toPrimary(() -> connection.run("EVAL", script.text(traits), keys, args));
+        return toPrimary(script, keys, () -> connection.run("EVAL", script.text(traits), keys, args));
     }
 
     @Override
     public CompletionStage<Waited> evalThenWait(
             Script script, List<String> keys, List<String> args, Copies wanted, Duration timeout) {
-        return toPrimary(() -> replicationWaits.run(
-                new ReplicationWaits.ScriptCall(script.text(traits), keys, args, false), wanted, timeout));
+        return toPrimary(
+                script,
+                keys,
+                () -> replicationWaits.run(
+                        new ReplicationWaits.ScriptCall(script.text(traits), keys, args, false), wanted, timeout));
     }
 
-    private <T> CompletionStage<T> toPrimary(Supplier<CompletionStage<T>> command) {
-        activity.commandSent();
+    private <T> CompletionStage<T> toPrimary(Script script, List<String> keys, Supplier<CompletionStage<T>> command) {
+        activity.commandSent(script, keys);
         return role.isPrimary() ? command.get() : role.guard(command);
     }
 
@@ -149,7 +155,7 @@ public final class ServerTransport implements RedisTransport {
 
     @Override
     public void close() {
-        evictionPolls.close();
+        checks.close();
         keepAlives.close();
         pubSub.close();
         replicationWaits.close();

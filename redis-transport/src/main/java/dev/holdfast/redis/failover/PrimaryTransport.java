@@ -5,6 +5,7 @@ import dev.holdfast.lock.ConnectionStatus;
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.CallbackExecutors;
+import dev.holdfast.lock.internal.DelayedCommands;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.Gaps;
@@ -64,6 +65,7 @@ public final class PrimaryTransport implements RedisTransport {
     private static final long INTERVAL = Duration.ofMillis(500).toNanos();
     private static final long FAILOVER_INTERVAL = Duration.ofMillis(100).toNanos();
     private static final long IDLE_FAILOVER_INTERVAL = Duration.ofSeconds(2).toNanos();
+    private static final long CONNECT_WAIT = Duration.ofSeconds(1).toNanos();
     private static final long MIN_INTERVAL = Duration.ofMillis(50).toNanos();
 
     private final TimeSource time;
@@ -75,6 +77,11 @@ public final class PrimaryTransport implements RedisTransport {
     private final Duration connectTimeout;
     private final MovableSubscriptions subscriptions = new MovableSubscriptions();
     private final CompletableFuture<ServerTraits> firstTraits = new CompletableFuture<>();
+
+    /** Commands that wait for a poll, and those that then wait for the connection to a new primary. */
+    private final DelayedCommands delayed = new DelayedCommands();
+
+    private final DelayedCommands connecting = new DelayedCommands();
 
     private final AtomicBoolean resolving = new AtomicBoolean();
     private final AtomicReference<Subscription> nextResolve = new AtomicReference<>(() -> {});
@@ -151,34 +158,39 @@ public final class PrimaryTransport implements RedisTransport {
 
     @Override
     public CompletionStage<List<String>> evalsha(Script script, List<String> keys, List<String> args) {
-        return send(script, server -> server.evalsha(script, keys, args));
+        return send(script, keys, server -> server.evalsha(script, keys, args));
     }
 
     @Override
     public CompletionStage<List<String>> eval(Script script, List<String> keys, List<String> args) {
-        return send(script, server -> server.eval(script, keys, args));
+        return send(script, keys, server -> server.eval(script, keys, args));
     }
 
     @Override
     public CompletionStage<Waited> evalThenWait(
             Script script, List<String> keys, List<String> args, Copies wanted, Duration timeout) {
-        return send(script, server -> server.evalThenWait(script, keys, args, wanted, timeout));
+        return send(script, keys, server -> server.evalThenWait(script, keys, args, wanted, timeout));
+    }
+
+    private <T> CompletionStage<T> send(
+            Script script, List<String> keys, Function<RedisTransport, CompletionStage<T>> command) {
+        activity.commandSent(script, keys);
+        // An idle client has skipped its polls. If this command gets a lease, the next poll must come as early as it
+        // would have.
+        if (time.nanos() - lastResolvedNanos > (serving == null ? 2 * FAILOVER_INTERVAL : INTERVAL)) resolve();
+        return send(script, command);
     }
 
     private <T> CompletionStage<T> send(Script script, Function<RedisTransport, CompletionStage<T>> command) {
-        activity.commandSent();
         // In this order: a confirmation that is read after the server might be that of its successor.
         boolean confirmed = succession.isConfirmed();
         PrimaryConnection server = serving;
-        if (server == null) {
-            if (time.nanos() - lastResolvedNanos > 2 * FAILOVER_INTERVAL) resolve();
-            return noPrimary();
-        }
+        if (server == null) return noPrimary();
         if (!confirmed) {
-            CompletionStage<T> later = succession.nextAnswer().thenCompose(any -> send(script, command));
+            CompletionStage<T> reply = delayed.add(() -> sendAfterPoll(script, command));
             resolve();
-            if (closed) succession.wakeWaiters();
-            return later;
+            if (closed) delayed.sendAll();
+            return reply;
         }
         long pause = script.isRenewal() ? 0 : succession.untilGrants();
         if (pause > 0) {
@@ -187,6 +199,15 @@ public final class PrimaryTransport implements RedisTransport {
             return over.thenCompose(any -> send(script, command));
         }
         return watchFailures(server, command.apply(server.transport()));
+    }
+
+    /** The poll may have named a new primary, perhaps long after the failover. The command waits for that connection. */
+    private <T> CompletionStage<T> sendAfterPoll(Script script, Function<RedisTransport, CompletionStage<T>> command) {
+        if (serving != null || closed) return send(script, command);
+        CompletionStage<T> reply = connecting.add(() -> send(script, command));
+        time.schedule(CONNECT_WAIT, connecting::sendAll);
+        if (serving != null) connecting.sendAll();
+        return reply;
     }
 
     private <T> CompletionStage<T> noPrimary() {
@@ -262,7 +283,8 @@ public final class PrimaryTransport implements RedisTransport {
         }
         nextResolve.get().close();
         resolver.close();
-        succession.wakeWaiters();
+        delayed.sendAll();
+        connecting.sendAll();
         if (server != null) server.close();
     }
 
@@ -283,8 +305,8 @@ public final class PrimaryTransport implements RedisTransport {
                 recordFailure(Futures.cause(failure));
                 PrimaryConnection server = serving;
                 if (server != null) succession.unknown(server.address(), Futures.cause(failure));
-                else succession.wakeWaiters();
             }
+            delayed.sendAll();
             boolean steady = !troubled && serving != null;
             resolveAfter(steady ? INTERVAL : FAILOVER_INTERVAL, lastResolvedNanos);
         });
@@ -391,6 +413,7 @@ public final class PrimaryTransport implements RedisTransport {
                 subscriptions
                         .moveTo(server.pubSub(), () -> startServing(server))
                         .run();
+                connecting.sendAll();
             } catch (RuntimeException e) {
                 server.close();
                 connectFailed(server.address(), e);
@@ -427,6 +450,7 @@ public final class PrimaryTransport implements RedisTransport {
             lock.unlock();
         }
         recordFailure(Futures.cause(failure));
+        connecting.sendAll();
     }
 
     private void recordFailure(Throwable failure) {

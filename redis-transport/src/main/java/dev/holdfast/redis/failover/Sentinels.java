@@ -34,6 +34,9 @@ public final class Sentinels implements PrimaryResolver {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
+    /** For how long a Sentinel's pace is remembered. Longer than the pause between the polls of any client that polls. */
+    private static final long PACE_MEMORY = Duration.ofSeconds(4).toNanos();
+
     private final String name;
     private final List<SentinelConnection> sentinels;
     private final TimeSource time;
@@ -76,7 +79,9 @@ public final class Sentinels implements PrimaryResolver {
         latestPoll = poll;
         SentinelView late = lateView.getAndSet(null);
         if (late != null) poll.answeredLate(late);
-        List<Pace> paces = sentinels.stream().map(sentinel -> sentinel.pace).toList();
+        List<Pace> paces = sentinels.stream()
+                .map(sentinel -> time.nanos() - sentinel.lastQuery > PACE_MEMORY ? Pace.PROMPT : sentinel.pace)
+                .toList();
         List<CompletableFuture<Boolean>> replies =
                 sentinels.stream().map(sentinel -> query(sentinel, poll)).toList();
         endEarly(poll, replies, paces);

@@ -4,13 +4,6 @@ import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.spi.TimeSource;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a command may go to a primary, so that the old one and the new one do not both serve somebody.
@@ -35,7 +28,6 @@ final class Succession {
     private static final long EXCUSE = Duration.ofSeconds(4).toNanos();
 
     private final TimeSource time;
-    private final Queue<CompletableFuture<@Nullable Void>> waiters = new ConcurrentLinkedQueue<>();
     private volatile long askedAt;
     private volatile long grantsFrom;
     private volatile boolean silent;
@@ -61,7 +53,6 @@ final class Succession {
         askedAt = asked;
         if (silent) LOG.log(Level.INFO, "it is known again who the primary is");
         silent = false;
-        wakeWaiters();
     }
 
     /** @param server the primary in use */
@@ -75,27 +66,12 @@ final class Succession {
                     reason.getMessage());
         silentAt = time.nanos();
         silent = true;
-        wakeWaiters();
-    }
-
-    /** Completes {@link #nextAnswer()}, so that waiting commands look again, in the order in which they came. */
-    void wakeWaiters() {
-        List<CompletableFuture<@Nullable Void>> woken = new ArrayList<>();
-        for (var waiter = waiters.poll(); waiter != null; waiter = waiters.poll()) woken.add(waiter);
-        woken.forEach(waiter -> waiter.complete(null));
     }
 
     /** Whether the last answer is new enough to send anything. */
     boolean isConfirmed() {
         long now = time.nanos();
         return now - askedAt < BELIEF || (silent && now - silentAt < EXCUSE);
-    }
-
-    /** Completes with the next answer. */
-    CompletionStage<?> nextAnswer() {
-        CompletableFuture<@Nullable Void> waiter = new CompletableFuture<>();
-        waiters.add(waiter);
-        return waiter;
     }
 
     /** How many nanoseconds a command that may grant something has to wait; zero or less if it need not. */

@@ -125,11 +125,11 @@ final class FakeSentinelGroup {
         }
 
         CompletableFuture<List<String>> grant() {
-            return transport.evalsha(GRANT, List.of(), List.of("grant")).toCompletableFuture();
+            return transport.evalsha(GRANT, List.of("key"), List.of("grant")).toCompletableFuture();
         }
 
         CompletableFuture<List<String>> renew() {
-            return transport.evalsha(RENEW, List.of(), List.of("renew")).toCompletableFuture();
+            return transport.evalsha(RENEW, List.of("key"), List.of("renew")).toCompletableFuture();
         }
     }
 }

@@ -120,6 +120,52 @@ class IdleClientTest {
         assertThat(group.old.executed).hasSize(1);
     }
 
+    @Test
+    void aLeaseThatIsGrantedJustBeforeTheViewExpiresIsRevalidatedBeforeTheNewPrimaryGrants() {
+        // The poll intervals are random.
+        for (int run = 0; run < 50; run++) {
+            FakeSentinelGroup group = new FakeSentinelGroup();
+            Client late = group.client();
+            late.holds = false;
+            group.advance(20_000);
+            var unused = late.grant();
+            group.advance(5);
+            group.promote(0, 1, 2);
+            group.advance(1050);
+            unused = late.grant();
+            late.holds = true;
+            group.advance(400);
+            assertThat(late.toNext.subscriptions()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void sentinelsThatWereSilentLongAgoAreWaitedFor() {
+        List<Link> informed = client.toSentinels.subList(1, 3);
+        informed.forEach(Link::refuse);
+        assertServedBy(group.old, client.grant(), 200);
+        informed.forEach(Link::heal);
+        informed.forEach(link -> link.roundTrip(Duration.ofMillis(8)));
+        group.promote(1, 2);
+        group.advance(10_000);
+        assertServedBy(group.next, client.grant(), 200);
+    }
+
+    @Test
+    void theFirstCallLongAfterAFailoverGoesToTheNewPrimary() {
+        client.toOld.blackhole();
+        group.promote(0, 1, 2);
+        group.advance(20_000);
+        assertServedBy(group.next, client.grant(), 20);
+    }
+
+    @Test
+    void aQueryOfTheInspectorMakesAClientActive() {
+        var unused = client.transport.evalsha(FakeSentinelGroup.GRANT, List.of(), List.of("query"));
+        group.advance(4000);
+        assertThat(polls()).isGreaterThan(5);
+    }
+
     /** Clients hold, call and rest at random, while the old primary goes on taking writes after a switch-over. */
     @Test
     void theOldAndTheNewPrimaryNeverBothServeClientsThatWakeUp() {
