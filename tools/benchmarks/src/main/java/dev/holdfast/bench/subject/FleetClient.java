@@ -6,6 +6,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import java.net.URI;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -18,6 +19,7 @@ import org.redisson.api.RPermitExpirableSemaphore;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.BaseConfig;
 import org.redisson.config.Config;
+import org.redisson.config.ConstantDelay;
 
 /**
  * One client of a fleet. It has its own connections, but shares threads with the others, so that a thousand fit into one
@@ -54,8 +56,10 @@ public interface FleetClient {
     }
 
     /**
-     * Redisson's defaults, with two exceptions. Pools keep 1 idle connection: with 24, a thousand clients exceed {@code
+     * Redisson's defaults, with three exceptions. Pools keep 1 idle connection: with 24, a thousand clients exceed {@code
      * maxclients}. The timeouts are long, so that a backlog in the shared event loop causes no retries.
+     * The retry delay is constant: each client has a timer thread, which ticks every 10 to 50 ms with a jittered delay and
+     * every 100 ms with this one.
      */
     private static Config config(String uri) {
         URI parsed = URI.create(uri);
@@ -80,6 +84,7 @@ public interface FleetClient {
         }
         servers.setTimeout(30_000);
         servers.setSubscriptionTimeout(30_000);
+        servers.setRetryDelay(new ConstantDelay(Duration.ofMillis(1_500)));
         return config;
     }
 

@@ -54,11 +54,15 @@ public record Fleet(String id, String title, Supplier<Deployment> servers, List<
 
     private static final List<Subject> LIBRARIES = List.of(HOLDFAST, REDISSON);
 
-    /** The first compiler tier is enough to count commands, and leaves the processors to the servers. */
-    private static final List<String> JVM_OPTIONS = List.of("-Xmx2g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+    /** The first compiler tier is enough to count commands. Connecting mostly waits, so several threads do it. */
+    private static final List<String> JVM_OPTIONS = List.of(
+            "-Xmx2g",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-Djava.util.concurrent.ForkJoinPool.common.parallelism=8");
 
     /** Starting the servers and connecting 1 000 clients takes about this long on two cores. */
-    private static final Duration SETUP = Duration.ofSeconds(15);
+    private static final Duration SETUP = Duration.ofSeconds(20);
 
     public static List<Fleet> all() {
         List<Activity> quiet = List.of(Activity.IDLE, Activity.WAITING);
