@@ -248,7 +248,7 @@ class DoctorTest {
             await().until(() -> List.of("first", "second").stream()
                     .noneMatch(name ->
                             one.inspector().inspect(Kind.LOCK, name).waiters().isEmpty()));
-            assertFinds("deadlocks", "threads wait for each other", server.uri());
+            assertFinds("deadlocks", "deadlock detected", server.uri());
             forward.interrupt();
             backward.interrupt();
             forward.join();

@@ -87,16 +87,18 @@ public final class Doctor {
                         "deadlocks",
                         "no deadlock was found, but the search is incomplete: " + String.join("; ", result.gaps()),
                         "A client that does not reply may be paused or overloaded. Run holdfast inspect --deadlocks again later.");
-            if (found.isEmpty()) return Finding.ok("deadlocks", "no threads wait for each other");
+            if (found.isEmpty()) return Finding.ok("deadlocks", "no deadlocks");
             return Finding.problem(
                     "deadlocks",
-                    "threads wait for each other, and none can go on: "
+                    "deadlock detected, involving "
                             + found.get(0).members().get(0).origin(),
-                    "holdfast inspect --deadlocks shows them. Take one lock away by holdfast release --force; in the"
-                            + " program acquire the locks together, by holdfast.all(...).");
+                    "holdfast inspect --deadlocks shows the cycle. Break it with holdfast release --force. To prevent"
+                            + " it, acquire the locks together with holdfast.all(...).");
         } catch (HoldfastException e) {
             return Finding.note(
-                    "deadlocks", "deadlocks were not looked for: " + e.getMessage(), "See the rights above.");
+                    "deadlocks",
+                    "the deadlock check was skipped: " + e.getMessage(),
+                    "Check the ACL permissions for inspection: see docs/security.md.");
         }
     }
 }
