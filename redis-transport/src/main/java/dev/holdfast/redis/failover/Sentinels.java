@@ -181,9 +181,14 @@ public final class Sentinels implements PrimaryResolver {
          */
         private CompletableFuture<SentinelView> hedgedQuery(CompletableFuture<CommandConnection> idle, String name) {
             CompletableFuture<SentinelView> view = new CompletableFuture<>();
-            query(idle, name).thenAccept(view::complete);
-            time.schedule(GRACE.toNanos(), () -> {
-                if (view.isDone()) return;
+            CompletableFuture<@Nullable Void> overdue = new CompletableFuture<>();
+            time.schedule(GRACE.toNanos(), () -> overdue.complete(null));
+            query(idle, name).whenComplete((answer, failure) -> {
+                if (failure == null) view.complete(answer);
+                else overdue.complete(null);
+            });
+            overdue.thenRun(() -> {
+                if (view.isDone() || closed) return;
                 open.compareAndSet(idle, null);
                 view.whenComplete((answer, failure) -> drop(idle));
                 Futures.forward(query(connection(), name), view);

@@ -144,6 +144,7 @@ class IdleClientTest {
         List<Link> informed = client.toSentinels.subList(1, 3);
         informed.forEach(Link::refuse);
         assertServedBy(group.old, client.grant(), 200);
+        group.advance(10_000);
         informed.forEach(Link::heal);
         informed.forEach(link -> link.roundTrip(Duration.ofMillis(8)));
         group.promote(1, 2);

@@ -39,7 +39,6 @@ class SuccessionTest {
         knowsFirst.confirmed(time.nanos());
         time.advance(Duration.ofSeconds(2));
         assertThat(knowsFirst.isConfirmed()).isFalse();
-        assertThat(knowsFirst.nextAnswer()).isNotCompleted();
         knowsFirst.unknown("redis://127.0.0.1:1", new IllegalStateException("no Sentinel answers"));
         assertThat(knowsFirst.isConfirmed()).isTrue();
         knowsFirst.confirmed(time.nanos());
