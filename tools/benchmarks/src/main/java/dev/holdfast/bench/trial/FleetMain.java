@@ -58,11 +58,10 @@ final class FleetMain {
     }
 
     /** One client every 2 ms: a thousand subscriptions at once would time out in the shared event loop. */
-    @SuppressWarnings("FutureReturnValueIgnored")
-    private void start(Activity activity) {
-        for (int number = 0; number < clients.size(); number++) {
-            FleetClient client = clients.get(number);
-            TIMER.schedule(() -> loop(client, activity), 2L * number, TimeUnit.MILLISECONDS);
+    private void start(Activity activity) throws InterruptedException {
+        for (FleetClient client : clients) {
+            loop(client, activity);
+            Thread.sleep(2);
         }
     }
 
@@ -95,7 +94,7 @@ final class FleetMain {
         }
     }
 
-    private static void serve(ParentJvm parent) throws IOException {
+    private static void serve(ParentJvm parent) throws IOException, InterruptedException {
         Map<Integer, FleetMain> fleets = new TreeMap<>();
         while (true) {
             Request request = parent.next(Request.class);
@@ -104,7 +103,7 @@ final class FleetMain {
                         .forEach((size, uri) ->
                                 fleets.put(size, new FleetMain(size, FleetClient.factory(connect.subject(), uri))));
             } else if (request instanceof Start start && start.activity() != Activity.IDLE) {
-                fleets.values().forEach(fleet -> fleet.start(start.activity()));
+                for (FleetMain fleet : fleets.values()) fleet.start(start.activity());
             }
             Counts counts = new Counts(new HashMap<>(), new HashMap<>());
             fleets.forEach((size, fleet) -> {
