@@ -245,8 +245,8 @@ public interface Inspector {
      * counts, and so does a lease that will not be renewed, although both end by themselves.
      *
      * <p>All subscribed clients are queried, in batches of 500; each batch waits at most for the patience. A warning
-     * is logged if the search is incomplete: a client did not reply or has 1 000 waiting callers or more, or a name has
-     * more than 1 000 holders or waiters.
+     * is logged if the search is incomplete: a client did not reply, has 1 000 waiting callers or more, or its waiting
+     * callers hold that many leases; or a name has more than 1 000 holders or waiters.
      *
      * @return one element for each cycle; empty if there is none
      */

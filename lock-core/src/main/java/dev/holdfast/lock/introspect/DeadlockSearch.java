@@ -58,8 +58,20 @@ final class DeadlockSearch {
                             .filter(each -> each.wanted().size() >= ClientReport.MAX_ENTRIES)
                             .count();
                     gap(truncated, clients.size(), "clients have too many waiting callers to list them all");
+                    long omitting = reports.values().stream()
+                            .filter(DeadlockSearch::mayOmitLeases)
+                            .count();
+                    gap(omitting, clients.size(), "clients have waiting callers with too many leases to list them all");
                     return reports;
                 });
+    }
+
+    /** A report lists the leases of waiting callers first, and only those can be part of a deadlock. */
+    private static boolean mayOmitLeases(ClientReport report) {
+        List<HoldReport> held = report.held();
+        if (held.size() < ClientReport.MAX_ENTRIES) return false;
+        HoldReport last = held.get(held.size() - 1);
+        return report.wanted().stream().anyMatch(each -> each.caller().equals(last.caller()));
     }
 
     private CompletionStage<List<Deadlock>> search(Map<String, ClientReport> first) {

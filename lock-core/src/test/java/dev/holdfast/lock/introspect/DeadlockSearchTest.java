@@ -121,6 +121,26 @@ class DeadlockSearchTest {
     }
 
     @Test
+    void truncatedLeasesAreLoggedOnlyIfWaitingThreadsHoldThem() {
+        HoldReport own = ONE.held().get(0);
+        Subject other = Subject.lock("other");
+        List<HoldReport> holds = new ArrayList<>(
+                Collections.nCopies(1000, new HoldReport(other, 1, 1, own.held(), own.caller(), own.trace())));
+        assertGap(
+                Map.of("one", new ClientReport(ONE.process(), holds, ONE.wanted()), "two", TWO),
+                "1 of 2 clients have waiting callers with too many leases");
+
+        holds.set(999, TWO.held().get(0));
+        Map<String, ClientReport> reports =
+                Map.of("one", new ClientReport(ONE.process(), holds, ONE.wanted()), "two", TWO);
+        clients.asked = 0;
+        try (Logs logs = Logs.of(LOGGER)) {
+            assertThat(search(reports, reports)).isEmpty();
+            assertThat(logs.warnings()).noneMatch(warning -> warning.contains("too many leases"));
+        }
+    }
+
+    @Test
     void aTruncatedQueueIsLogged() {
         clients.complete = false;
         assertGap(Map.of("one", ONE, "two", TWO), "2 of 2 names have too many holders or waiters");
