@@ -93,7 +93,7 @@ final class OnDemandSubscription {
         CompletionStage<T> reply = delayed.add(script);
         if (state.compareAndSet(State.SUSPENDED, State.RESTORING)) {
             timer = time.schedule(LONGEST_DELAY, this::stopDelaying);
-            suspended.thenRun(() -> restoreInBackground(0));
+            var unused = suspended.thenRun(() -> restoreInBackground(0));
         }
         if (state.get() == State.USED) delayed.sendAll();
         return reply;

@@ -83,7 +83,7 @@ final class FeatureExamplesTest {
                 .anyMatch(line -> line.matches("  thread bert#\\d+, process \\d+ on .* \\(shipping\\), client .*"));
         assertThat(lines).contains("    holds lock 'stock'", "    waits for lock 'orders'");
         assertThat(lines)
-                .anyMatch(line -> line.matches("  held by thread anna#.* token \\d+, for \\d+ ms, \\d+ ms left"));
+                .anyMatch(line -> line.matches("  held by thread anna#.* token \\d+, for \\d+ m?s, \\d+ s left"));
         assertThat(lines).anyMatch(line -> line.matches("  awaited by thread bert#.*"));
         assertThat(lines)
                 .contains(

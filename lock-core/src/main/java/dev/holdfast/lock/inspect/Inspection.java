@@ -78,7 +78,7 @@ public record Inspection(Subject subject, List<Holder> holders, List<Waiter> wai
         public String toString() {
             return origin + asked(subject, permits)
                     + (fencingToken.isPresent() ? ", token " + fencingToken.getAsLong() : "")
-                    + ", for " + held.toMillis() + " ms, " + remaining.toMillis() + " ms left";
+                    + ", for " + readable(held) + ", " + readable(remaining) + " left";
         }
     }
 
@@ -96,8 +96,14 @@ public record Inspection(Subject subject, List<Holder> holders, List<Waiter> wai
         /** Readable text. */
         @Override
         public String toString() {
-            return origin + asked(subject, permits) + ", for " + waited.toMillis() + " ms";
+            return origin + asked(subject, permits) + ", for " + readable(waited);
         }
+    }
+
+    private static String readable(Duration time) {
+        if (time.toSeconds() < 10) return time.toMillis() + " ms";
+        if (time.toMinutes() < 2) return time.toSeconds() + " s";
+        return time.toHours() < 2 ? time.toMinutes() + " min" : time.toHours() + " h " + time.toMinutesPart() + " min";
     }
 
     private static String asked(Subject subject, int permits) {
