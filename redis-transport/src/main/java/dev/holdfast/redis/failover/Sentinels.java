@@ -34,7 +34,7 @@ public final class Sentinels implements PrimaryResolver {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    /** For how long a Sentinel's pace is remembered. Longer than the pause between the polls of any client that polls. */
+    /** For how long a Sentinel counts as silent. Longer than the pause between the polls of any client that polls. */
     private static final long PACE_MEMORY = Duration.ofSeconds(4).toNanos();
 
     private final String name;
@@ -79,9 +79,8 @@ public final class Sentinels implements PrimaryResolver {
         latestPoll = poll;
         SentinelView late = lateView.getAndSet(null);
         if (late != null) poll.answeredLate(late);
-        List<Pace> paces = sentinels.stream()
-                .map(sentinel -> time.nanos() - sentinel.lastQuery > PACE_MEMORY ? Pace.PROMPT : sentinel.pace)
-                .toList();
+        List<Pace> paces =
+                sentinels.stream().map(SentinelConnection::expectedPace).toList();
         List<CompletableFuture<Boolean>> replies =
                 sentinels.stream().map(sentinel -> query(sentinel, poll)).toList();
         endEarly(poll, replies, paces);
@@ -167,6 +166,11 @@ public final class Sentinels implements PrimaryResolver {
             this.connector = connector;
             this.time = time;
             this.lastQuery = time.nanos();
+        }
+
+        /** One that was silent long ago may be back: a poll waits for it unless a majority replies. */
+        Pace expectedPace() {
+            return pace == Pace.SILENT && time.nanos() - lastQuery > PACE_MEMORY ? Pace.SLOW : pace;
         }
 
         CompletableFuture<SentinelView> query(String name) {

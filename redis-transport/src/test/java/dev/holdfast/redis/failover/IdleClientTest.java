@@ -153,6 +153,16 @@ class IdleClientTest {
     }
 
     @Test
+    void oneSilentSentinelDelaysOnlyTheFirstOfRareCalls() {
+        client.toSentinels.get(2).blackhole();
+        assertServedBy(group.old, client.grant(), 200);
+        for (int i = 0; i < 10; i++) {
+            group.advance(5300);
+            assertServedBy(group.old, client.grant(), 4);
+        }
+    }
+
+    @Test
     void theFirstCallLongAfterAFailoverGoesToTheNewPrimary() {
         client.toOld.blackhole();
         group.promote(0, 1, 2);
