@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  * Whether a transport is in use. Heartbeats, Sentinel polls and topology queries run only while it is active, so an idle client
  * costs the servers next to nothing. Thread-safe.
  *
- * <p>A transport is active while a subscriber holds a lease, and for 5 s after it was connected or has sent commands in quick
+ * <p>A transport is active while a subscriber holds a lease, and for 5 s after it has reconnected or has sent commands in quick
  * succession. A single command, such as the poll of a waiter far back in a queue, leaves it idle.
  */
 public final class Activity {
@@ -42,11 +42,11 @@ public final class Activity {
     private volatile long activeUntil;
     private volatile boolean hasIdBlocks;
 
-    /** Creates an activity that is active, as after a reconnect. */
+    /** Creates an activity that is idle. */
     public Activity(TimeSource time) {
         this.time = time;
         this.lastBurst = time.nanos() - QUICK_SUCCESSION;
-        this.activeUntil = time.nanos() + LINGER;
+        this.activeUntil = time.nanos();
     }
 
     /** Counts a command of a caller. */

@@ -315,7 +315,9 @@ public final class PrimaryTransport implements RedisTransport {
     private void resolveIfNeeded() {
         // An idle client follows a failover too, but slowly: otherwise it would report itself as disconnected for ever.
         boolean failingOver = troubled || !connectionStatus().connected();
-        if (activity.isActive() || (failingOver && time.nanos() - lastResolvedNanos >= IDLE_FAILOVER_INTERVAL)) {
+        if (!firstTraits.isDone()
+                || activity.isActive()
+                || (failingOver && time.nanos() - lastResolvedNanos >= IDLE_FAILOVER_INTERVAL)) {
             resolve();
         } else {
             resolveAfter(INTERVAL, time.nanos());
