@@ -138,7 +138,14 @@ public final class TotalsCheck {
             faults.note(said + "; explained by updates that the killed primary had not replicated");
         }
         if (counter.startsWith("stock:") && value < 0) {
-            faults.add(counter + " was oversold: the ledger says " + value);
+            String oversold = counter + " was oversold: the ledger says " + value;
+            // Stock whose decrement a failover has lost is sold again, though the counter never goes below zero.
+            long restored = all.stream()
+                    .filter(doubt -> doubt.order().equals(FORGOTTEN))
+                    .mapToLong(doubt -> Math.max(0, doubt.change()))
+                    .sum();
+            if (actual < 0 || -value > restored) faults.add(oversold);
+            else faults.note(oversold + "; explained by decrements that the killed primary had not replicated");
         }
     }
 

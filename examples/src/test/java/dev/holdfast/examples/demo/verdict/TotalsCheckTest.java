@@ -140,6 +140,22 @@ final class TotalsCheckTest {
     }
 
     @Test
+    void onlyADecrementThatAFailoverMayHaveLostExcusesOversoldStock() {
+        assertThat(soldTwice(true).passed()).isTrue();
+        assertThat(soldTwice(true).details()).anyMatch(detail -> detail.startsWith("stock:pen was oversold"));
+        assertThat(soldTwice(false).passed()).isFalse();
+    }
+
+    private static Finding soldTwice(boolean failover) {
+        Entry first = new Entry(new Order("O-1", "A", "pen", 2, 150), true, 1, 1, 1);
+        TotalsCheck check = new TotalsCheck(List.of("pen"), 2);
+        check.entry(first);
+        check.entry(new Entry(new Order("O-2", "A", "pen", 2, 150), true, 2, 1, 1));
+        if (failover) check.mayBeForgotten(first);
+        return check.finding(Map.of("stock:pen", 0L, "accepted", 2L, "rejected", 0L, "revenue", 600L));
+    }
+
+    @Test
     void oversoldStockFailsEvenWhenTheCounterAgrees() {
         TotalsCheck check = new TotalsCheck(List.of("pen"), 1);
         check.entry(new Entry(new Order("O-1", "A", "pen", 2, 150), true, 1, 1, 1));
