@@ -42,6 +42,10 @@ final class TopologyRefresher {
     private final Supplier<List<Node>> nodesToQuery;
     private final Consumer<Topology> onTopology;
     private final AtomicBoolean queryPending = new AtomicBoolean();
+
+    /** Whether a query was requested since the last one was sent, whose replies may be older than the reason. */
+    private volatile boolean requested;
+
     private final AtomicInteger queriesInRow = new AtomicInteger();
     private final CompletableFuture<Void> first = new CompletableFuture<>();
     private volatile long lastQueryNanos;
@@ -74,6 +78,7 @@ final class TopologyRefresher {
 
     /** Requests a query, because the topology may have changed. */
     void refreshSoon() {
+        requested = true;
         if (closed || !queryPending.compareAndSet(false, true)) return;
         if (time.nanos() - lastQueryNanos > QUIET_PERIOD) queriesInRow.set(0);
         long longest = PAUSES.nanos(queriesInRow.getAndIncrement());
@@ -107,6 +112,7 @@ final class TopologyRefresher {
 
     private void query() {
         if (closed) return;
+        requested = false;
         lastQueryNanos = time.nanos();
         List<Node> queried = nodesToQuery.get();
         TopologyQuery query = new TopologyQuery(queried.size());
@@ -160,7 +166,7 @@ final class TopologyRefresher {
             } finally {
                 queryPending.set(false);
             }
-            if (views.isEmpty()) refreshSoon();
+            if (views.isEmpty() || requested) refreshSoon();
         }
 
         private void report(List<NodeView> received) {

@@ -131,6 +131,20 @@ class ClusterTransportTest {
         assertServedBy(cluster.spare, 0);
     }
 
+    @Test
+    void aFailureDuringAQueryCausesAnotherOne() {
+        first.link.refuse();
+        assertThat(cluster.run(0)).isCompletedExceptionally();
+        cluster.nodes.forEach(node -> node.link.roundTrip(Duration.ofMillis(400)));
+        int queries = total(node -> node.topologyQueries);
+        while (total(node -> node.topologyQueries) == queries && cluster.time.step()) cluster.advance(5);
+        cluster.move(0, cluster.spare, cluster.nodes);
+        assertThat(cluster.run(0)).isCompletedExceptionally();
+        cluster.spare.link.roundTrip(Duration.ofMillis(2));
+        cluster.advance(2000);
+        assertServedBy(cluster.spare, 0);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3})
     void evictionsAreWatchedWhereSomethingIsHeld(int shard) {
