@@ -184,6 +184,7 @@ public abstract class LeaderListenerContract extends ElectionContract {
 
     @Test
     void aLeaderHearsAReleaseRequestAndMayHandOver() {
+        fixture.inspects();
         List<String> heard = new CopyOnWriteArrayList<>();
         CompletableFuture<Leadership> leading = new CompletableFuture<>();
         CountDownLatch handOver = new CountDownLatch(1);
