@@ -50,7 +50,7 @@ public final class EvictionWatch {
         this.logged = time.nanos() - LOGGED;
     }
 
-    /** Runs the task, which calls {@link #poll} for each server, about every two seconds. */
+    /** Runs a transport's checks every 1.5 to 2.5 s on the timer's thread. They call {@link #poll} for each server. */
     public static Subscription schedule(TimeSource time, Runnable pollAll) {
         return PeriodicTask.start(time, INTERVAL * 3 / 4, INTERVAL * 5 / 4, pollAll);
     }

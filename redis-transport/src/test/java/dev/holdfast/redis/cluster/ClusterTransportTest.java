@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.redis.Script;
 import dev.holdfast.redis.cluster.FakeCluster.FakeNode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -129,6 +130,18 @@ class ClusterTransportTest {
         cluster.move(0, cluster.spare, cluster.nodes);
         cluster.advance(45_000);
         assertServedBy(cluster.spare, 0);
+    }
+
+    @Test
+    void aClientWithIdBlocksKeepsProbingItsConnection() {
+        Script lease = Script.of("id_lease.lua", "return {}");
+        var unused = cluster.transport.evalsha(lease, List.of(FakeCluster.keyOf(0)), List.of());
+        cluster.advance(60_000);
+        for (int i = 0; i < 20; i++) {
+            int before = first.commands;
+            cluster.advance(2600);
+            assertThat(first.commands).isGreaterThan(before);
+        }
     }
 
     @Test
