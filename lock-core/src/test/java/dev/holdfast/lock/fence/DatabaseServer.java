@@ -4,6 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -47,6 +48,17 @@ abstract class DatabaseServer implements AutoCloseable {
 
     final Connection connect() throws SQLException {
         return DriverManager.getConnection(url);
+    }
+
+    /** Runs the program that creates the data directory, and fails with its output. */
+    static void initialize(List<String> line, Path directory) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(line)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        int code = process.waitFor();
+        if (code != 0) throw new IOException(String.join(" ", line) + " failed with " + code + ":\n" + output);
     }
 
     static Process run(List<String> line, Path directory) throws IOException {

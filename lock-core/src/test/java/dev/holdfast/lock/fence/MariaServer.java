@@ -22,18 +22,16 @@ final class MariaServer extends DatabaseServer {
         if (programs.isEmpty() || tools.isEmpty()) return Optional.empty();
         Path data = Files.createTempDirectory("holdfast-mariadb");
         String installed = "--basedir=" + programs.get().getParent();
-        int created = run(
-                        List.of(
-                                tools.get().resolve("mariadb-install-db").toString(),
-                                "--no-defaults",
-                                installed,
-                                "--datadir=" + data,
-                                "--auth-root-authentication-method=normal",
-                                "--skip-test-db",
-                                "--user=" + System.getProperty("user.name")),
-                        data)
-                .waitFor();
-        if (created != 0) throw new IOException("mariadb-install-db failed with " + created + " in " + data);
+        initialize(
+                List.of(
+                        tools.get().resolve("mariadb-install-db").toString(),
+                        "--no-defaults",
+                        installed,
+                        "--datadir=" + data,
+                        "--auth-root-authentication-method=normal",
+                        "--skip-test-db",
+                        "--user=" + System.getProperty("user.name")),
+                data);
         int port = freePort();
         Process server = run(
                 List.of(

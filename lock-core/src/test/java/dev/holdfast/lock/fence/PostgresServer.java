@@ -29,22 +29,11 @@ final class PostgresServer extends DatabaseServer {
         System.out.println(found.origin());
         Path data = Files.createTempDirectory("holdfast-postgres");
         List<String> user = otherUser(data);
-        int created = run(
-                        user, found.path().resolveSibling("initdb"), data, "-U", "postgres", "-A", "trust", "--no-sync")
-                .waitFor();
-        if (created != 0) throw new IOException("initdb failed with " + created + " in " + data);
+        Path initdb = found.path().resolveSibling("initdb");
+        initialize(line(user, initdb, data, "-U", "postgres", "-A", "trust", "--no-sync"), data);
         int port = freePort();
-        Process server = run(
-                user,
-                found.path().resolveSibling("postgres"),
-                data,
-                "-p",
-                "" + port,
-                "-h",
-                "127.0.0.1",
-                "-k",
-                "",
-                "-F");
+        Path postgres = found.path().resolveSibling("postgres");
+        Process server = run(line(user, postgres, data, "-p", "" + port, "-h", "127.0.0.1", "-k", "", "-F"), data);
         PostgresServer started = new PostgresServer(data, port, server);
         started.await();
         return started;
@@ -60,10 +49,10 @@ final class PostgresServer extends DatabaseServer {
         return List.of("setpriv", "--reuid=nobody", "--clear-groups");
     }
 
-    private static Process run(List<String> user, Path program, Path data, String... options) throws IOException {
+    private static List<String> line(List<String> user, Path program, Path data, String... options) {
         List<String> line = new ArrayList<>(user);
         line.addAll(List.of(program.toString(), "-D", data.toString()));
         line.addAll(List.of(options));
-        return run(line, data);
+        return line;
     }
 }
