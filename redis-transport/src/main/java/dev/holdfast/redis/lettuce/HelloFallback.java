@@ -2,7 +2,6 @@ package dev.holdfast.redis.lettuce;
 
 import dev.holdfast.redis.connection.ServerProbe;
 import io.lettuce.core.protocol.CommandHandler;
-import io.lettuce.core.resource.NettyCustomizer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -16,12 +15,13 @@ import org.jspecify.annotations.Nullable;
  * the error is {@code NOPROTO}, or {@code ERR} with "unknown" in it. Proxies and managed services have error texts of
  * their own; this handler turns them into {@code NOPROTO}.
  */
-final class HelloFallback implements NettyCustomizer {
+final class HelloFallback {
 
     private static final byte[] NO_PROTOCOL = "-NOPROTO ".getBytes(StandardCharsets.US_ASCII);
 
-    @Override
-    public void afterChannelInitialized(Channel channel) {
+    private HelloFallback() {}
+
+    static void addTo(Channel channel) {
         // Sees the decrypted bytes.
         String reader = channel.pipeline().context(CommandHandler.class).name();
         channel.pipeline().addBefore(reader, null, new FirstReply());

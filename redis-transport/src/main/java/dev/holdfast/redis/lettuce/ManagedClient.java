@@ -15,6 +15,7 @@ import io.lettuce.core.metrics.CommandLatencyRecorder;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.Delay;
 import io.lettuce.core.resource.EpollProvider;
+import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -65,8 +66,14 @@ final class ManagedClient {
         return ClientResources.builder()
                 .commandLatencyRecorder(CommandLatencyRecorder.disabled())
                 .eventBus(NO_EVENTS)
-                .nettyCustomizer(Reconnector.installing(delay, new HelloFallback()))
+                .nettyCustomizer(Reconnector.installing(delay, ManagedClient::addHandlers))
                 .reconnectDelay(delay);
+    }
+
+    private static void addHandlers(Channel channel) {
+        HelloFallback.addTo(channel);
+        // Ahead of TLS, so that a batch becomes one record.
+        channel.pipeline().addLast(new FlushBatching());
     }
 
     RedisClient client() {

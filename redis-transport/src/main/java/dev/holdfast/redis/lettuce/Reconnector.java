@@ -23,6 +23,7 @@ import java.net.SocketAddress;
 import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,18 +51,17 @@ final class Reconnector extends ChannelInitializer<Channel> {
         this.delay = delay;
     }
 
-    /** Returns a customizer that gives each connection a reconnector, and does what {@code next} does. */
-    static NettyCustomizer installing(Delay delay, NettyCustomizer next) {
+    /** Returns a customizer that gives each connection a reconnector, and each of its channels more handlers. */
+    static NettyCustomizer installing(Delay delay, Consumer<Channel> addHandlers) {
         return new NettyCustomizer() {
             @Override
             public void afterBootstrapInitialized(Bootstrap bootstrap) {
                 bootstrap.handler(new Reconnector(bootstrap, delay));
-                next.afterBootstrapInitialized(bootstrap);
             }
 
             @Override
             public void afterChannelInitialized(Channel channel) {
-                next.afterChannelInitialized(channel);
+                addHandlers.accept(channel);
             }
         };
     }
