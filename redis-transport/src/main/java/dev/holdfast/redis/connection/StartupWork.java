@@ -21,10 +21,20 @@ final class StartupWork {
     /** A thread that waits for a server needs less than this part of the time. */
     private static final int IDLE_PART = 100;
 
+    private final long begun;
     private @Nullable ThreadMXBean threads;
     private long lastLook = TimeSource.system().nanos();
     private long knownCpu;
     private volatile long nanos;
+
+    StartupWork() {
+        this(BEGUN);
+    }
+
+    /** @param begun when the first minute began */
+    StartupWork(long begun) {
+        this.begun = begun;
+    }
 
     /** The time so far. */
     long nanos() {
@@ -35,7 +45,7 @@ final class StartupWork {
     @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread writes
     void look() {
         long now = TimeSource.system().nanos();
-        if (now - BEGUN > STARTUP) return;
+        if (now - begun > STARTUP) return;
         long cpu = cpu();
         long passed = now - lastLook;
         if (cpu - knownCpu > passed / IDLE_PART) nanos += passed;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.internal.Blocking;
+import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.testing.FakeServer;
 import java.io.IOException;
 import java.net.SocketException;
@@ -51,7 +52,10 @@ class ConnectAttemptTest {
             }
             return "there";
         };
-        assertThat(attempt(Duration.ofMillis(400)).open(connecting, late -> {})).isEqualTo("there");
+        // Only the first minute is exempt, and earlier tests in this JVM may have used it up.
+        long now = TimeSource.system().nanos();
+        var attempt = new ConnectAttempt("there", Duration.ofMillis(400), failure -> null, now, new StartupWork(now));
+        assertThat(attempt.open(connecting, late -> {})).isEqualTo("there");
     }
 
     private static void loadClassAgain() {
