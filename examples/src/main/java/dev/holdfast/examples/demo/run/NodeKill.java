@@ -50,7 +50,8 @@ final class NodeKill {
         runState.note("kill", "killed the primary that holds the lock of account %s".formatted(busiest));
         int promoted = servers.fail(killed, true).orElseThrow().port();
         long over = time.nanos();
-        lapse = Lapse.before(begun);
+        // The primary goes on granting until the signal arrives, and those grants are the likeliest to be lost.
+        lapse = Lapse.before(begun + SOONEST);
         String text = "failover: the replica on port %d replaced the primary on port %d";
         runState.note("resume", text.formatted(promoted, killed.port()));
         try {
