@@ -8,8 +8,9 @@ import io.netty.util.concurrent.SingleThreadEventExecutor;
  * Writes several commands with one system call while the event loop has a backlog, which saves CPU on the client and on the
  * server. Lettuce itself flushes after each command.
  *
- * <p>No timer is involved: a deferred flush waits only for the tasks that are already queued. Without a backlog each command is
- * flushed at once, because batching would make a few callers and the server take turns instead of working in parallel.
+ * <p>No timer is involved: a deferred flush waits for the event loop's current work and the tasks that are already queued.
+ * Without a backlog each command is flushed at once, because batching would make a few callers and the server take turns instead
+ * of working in parallel.
  */
 final class FlushBatching extends FlushConsolidationHandler {
 
