@@ -34,6 +34,15 @@ final class HoldfastRuntimeHints implements RuntimeHintsRegistrar {
                         type -> type.withField("configuration")
                                 .withField("standaloneConfig")
                                 .withField("clientConfig"));
+        // See FluxRateLimitResolver.
+        String webFlux = "org.springframework.web.reactive.result.method.annotation.";
+        hints.reflection()
+                .registerTypeIfPresent(
+                        classLoader, webFlux + "RequestMappingHandlerAdapter", type -> type.withField("methodResolver"))
+                .registerTypeIfPresent(
+                        classLoader,
+                        webFlux + "ControllerMethodResolver",
+                        type -> type.withField("exceptionHandlerCache"));
         hints.proxies()
                 .registerJdkProxy(TypeReference.of(
                         "org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration"))

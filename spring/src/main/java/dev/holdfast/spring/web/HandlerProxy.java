@@ -126,13 +126,6 @@ final class HandlerProxy {
         return proxy.build();
     }
 
-    /** The same handler, with an interceptor around all of its advice. */
-    static HandlerMethod around(MethodInterceptor interceptor, HandlerMethod handler) throws Exception {
-        HandlerProxy proxy = new HandlerProxy(handler);
-        proxy.advisors.add(0, proxy.advisor(interceptor));
-        return proxy.build();
-    }
-
     private static MethodInterceptor failures(Attempt attempt) {
         return invocation -> {
             Object result;
@@ -163,6 +156,13 @@ final class HandlerProxy {
     }
 
     private HandlerMethod build() {
+        Object bean = handler.getBean();
+        // Only a bean that has a Spring proxy anyway may have its undeclared checked exceptions wrapped.
+        if (!(bean instanceof Advised)) {
+            List<Object> interceptors =
+                    advisors.stream().<Object>map(Advisor::getAdvice).toList();
+            return new Proxied(handler, TransparentProxy.of(bean, interceptors));
+        }
         factory.addAdvisors(advisors);
         return new Proxied(handler, factory.getProxy(handler.getBeanType().getClassLoader()));
     }

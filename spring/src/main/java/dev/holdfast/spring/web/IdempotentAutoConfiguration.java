@@ -109,11 +109,8 @@ final class IdempotentAutoConfiguration {
         }
 
         @Bean
-        static RateLimitAdapter holdfastRateLimitAdapter(
-                RateLimitResponse advice,
-                ObjectProvider<org.springframework.web.reactive.HandlerAdapter> adapters,
-                ListableBeanFactory beans) {
-            return new RateLimitAdapter(advice, adapters, beans);
+        static FluxRateLimitResolver holdfastRateLimitResolver(RateLimitResponse advice, ListableBeanFactory beans) {
+            return new FluxRateLimitResolver(advice, beans);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.holdfast.spring.web;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -588,7 +589,8 @@ class IdempotentTest {
                 "/forgiving/search-mono",
                 "/forgiving/catalog",
                 "/forgiving/catalog-mono",
-                "/forgiving/catalog-future"
+                "/forgiving/catalog-future",
+                "/final/catalog"
             })
     void the429SurvivesTheCatchAllHandlerOfAController(String path) throws Exception {
         assertThat(get(path + "?user=" + name).body()).isEqualTo("found");
@@ -603,6 +605,31 @@ class IdempotentTest {
         assertProblem(get("/service"), 429);
         assertThat(get("/own").body()).isEqualTo("found");
         assertThat(get("/own").body()).isEqualTo("slow down");
+    }
+
+    @Test
+    void aRefusalAbortsAStreamThatHasBegun() throws Exception {
+        assumeTrue(!isMvc());
+        assertThat(get("/forgiving/catalog?user=" + name).body()).isEqualTo("found");
+        URI stream = URI.create("http://127.0.0.1:" + port(application) + "/forgiving/catalog-stream/" + name);
+        try (InputStream body = CLIENT.send(
+                        HttpRequest.newBuilder(stream).build(), HttpResponse.BodyHandlers.ofInputStream())
+                .body()) {
+            assertThat(body.readNBytes(6)).asString(UTF_8).isEqualTo("first\n");
+            work().complete(name);
+            assertThatIOException().isThrownBy(body::readAllBytes);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/sneaky/plain", "/sneaky/idempotent"})
+    void anUndeclaredCheckedExceptionReachesItsHandlerUnwrapped(String path) throws Exception {
+        assertThat(post(path, "").body()).isEqualTo("java.io.IOException");
+    }
+
+    @Test
+    void aControllerWithAmbiguousExceptionHandlersStillServes() throws Exception {
+        assertThat(get("/ambiguous").body()).isEqualTo("works");
     }
 
     @Test

@@ -28,6 +28,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
+import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.io.buffer.DataBufferUtils;
 import org.springframework.http.HttpStatus;
@@ -324,6 +325,11 @@ class Shop {
             return CompletableFuture.supplyAsync(() -> catalog.search(user));
         }
 
+        @GetMapping("/forgiving/catalog-stream/{name}")
+        Flux<String> catalogStream(@PathVariable("name") String name) {
+            return Flux.just("first\n").concatWith(Mono.fromFuture(late(name)).map(catalog::search));
+        }
+
         @PostMapping("/forgiving/fails/{name}")
         @Idempotent
         String fails(@PathVariable("name") String name) {
@@ -353,6 +359,75 @@ class Shop {
             run("sorry");
             return "sorry";
         }
+    }
+
+    /** Throws checked exceptions that it does not declare, as with Lombok's {@code @SneakyThrows}. */
+    @RestController
+    @Configuration // so that its class is generated, as when the main class is a controller
+    static class Sneaky {
+
+        @Bean
+        Item sample() {
+            return new Item("tea", 1);
+        }
+
+        @PostMapping("/sneaky/plain/{name}")
+        String plain() {
+            return sneak(new IOException());
+        }
+
+        @PostMapping("/sneaky/idempotent/{name}")
+        @Idempotent
+        String idempotent() {
+            return sneak(new IOException());
+        }
+
+        @SuppressWarnings("unchecked")
+        private static <E extends Exception> String sneak(Exception failure) throws E {
+            throw (E) failure;
+        }
+
+        @ExceptionHandler
+        String type(Exception failure) {
+            return failure.getClass().getName();
+        }
+    }
+
+    /** Cannot be proxied, and has a catch-all handler. */
+    @RestController
+    static final class FinalForgiving {
+
+        private final Catalog catalog;
+
+        FinalForgiving(Catalog catalog) {
+            this.catalog = catalog;
+        }
+
+        @GetMapping("/final/catalog")
+        String catalog(@RequestParam("user") String user) {
+            return catalog.search(user);
+        }
+
+        @ExceptionHandler(Exception.class)
+        String sorry() {
+            return "sorry";
+        }
+    }
+
+    /** Spring rejects these handlers at the first exception, not at startup. */
+    @RestController
+    static class Ambiguous {
+
+        @GetMapping("/ambiguous")
+        String works() {
+            return "works";
+        }
+
+        @ExceptionHandler(IOException.class)
+        void one() {}
+
+        @ExceptionHandler(IOException.class)
+        void another() {}
     }
 
     /** Has a proxy of its own. */
@@ -421,6 +496,7 @@ class Shop {
     }
 
     @RestControllerAdvice(assignableTypes = Services.class)
+    @Order(Ordered.HIGHEST_PRECEDENCE)
     static class CatchAll {
 
         @ExceptionHandler(Exception.class)
