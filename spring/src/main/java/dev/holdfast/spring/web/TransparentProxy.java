@@ -1,7 +1,9 @@
 package dev.holdfast.spring.web;
 
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.ReflectiveMethodInvocation;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.cglib.proxy.Callback;
@@ -12,6 +14,7 @@ import org.springframework.cglib.proxy.MethodInterceptor;
 import org.springframework.cglib.proxy.NoOp;
 import org.springframework.objenesis.SpringObjenesis;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /** A subclass proxy that, unlike those of Spring AOP, does not wrap undeclared checked exceptions. */
 final class TransparentProxy {
@@ -48,6 +51,17 @@ final class TransparentProxy {
 
         Call(Object proxy, Object target, Method method, Object[] arguments, List<Object> interceptors) {
             super(proxy, target, method, arguments, target.getClass(), interceptors);
+        }
+
+        /** Spring's own would turn a suspending function of Kotlin into a {@code Mono}, to which nobody subscribes. */
+        @Override
+        protected @Nullable Object invokeJoinpoint() throws Throwable {
+            ReflectionUtils.makeAccessible(method);
+            try {
+                return method.invoke(target, arguments);
+            } catch (InvocationTargetException e) {
+                throw e.getTargetException();
+            }
         }
     }
 }
