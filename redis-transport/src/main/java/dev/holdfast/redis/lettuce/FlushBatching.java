@@ -17,8 +17,8 @@ final class FlushBatching extends FlushConsolidationHandler {
     /** The number of queued tasks from which flushes are deferred. */
     static final int BACKLOG = 6;
 
-    /** The most flushes that are merged, so that the server can start while the client encodes the rest. */
-    static final int BATCH = 8;
+    /** The most flushes that are merged. Larger batches save little more CPU, and cost throughput under network latency. */
+    static final int BATCH = 3;
 
     FlushBatching() {
         super(BATCH, true);

@@ -56,9 +56,10 @@ class FlushBatchingTest {
 
     @Test
     void aBurstIsWrittenInBatchesAndInOrder() {
-        whileBlocked(() -> increment(4 * FlushBatching.BATCH));
+        int burst = 3 * FlushBatching.BATCH + FlushBatching.BACKLOG;
+        whileBlocked(() -> increment(burst));
 
-        assertAnswered(4 * FlushBatching.BATCH);
+        assertAnswered(burst);
         assertThat(batches).startsWith(FlushBatching.BATCH, FlushBatching.BATCH, FlushBatching.BATCH);
     }
 
