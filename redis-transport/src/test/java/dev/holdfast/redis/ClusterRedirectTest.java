@@ -174,14 +174,15 @@ class ClusterRedirectTest {
                 "READONLY You can't write against a read only replica."
             })
     void aTransientRefusalIsReportedAndRefreshesTheTopology(String refusal) {
-        int asked = questions(a);
+        int asked = questions(a) + questions(b);
         a.failNext(refusal);
         assertThat(outcome())
                 .isInstanceOfSatisfying(
                         BackendUnavailableException.class,
                         e -> assertThat(e.isTransient()).isTrue());
         assertThat(scripts(a)).isEqualTo(before + 1);
-        Awaitility.await().until(() -> questions(a) > asked);
+        // READONLY also drops the connection. While that is down, the other node is queried.
+        Awaitility.await().until(() -> questions(a) + questions(b) > asked);
     }
 
     @Test
