@@ -129,7 +129,7 @@ public final class Overview {
                 `RedisLockRegistry` in its two modes.
                 Bare Lettuce is a baseline, not a peer: `SET NX PX`, compare-and-delete and `INCRBY`, with busy retries \
                 and no queue, fencing or renewal.
-                All use their default settings, with which only Holdfast batches Lettuce's socket writes.
+                Holdfast batches Lettuce's socket writes; Spring, ShedLock and the baseline flush after each command.
 
                 """).append(table(rates()));
         text.append("\n## CPU, memory and startup\n\n").append(table(COSTS));
