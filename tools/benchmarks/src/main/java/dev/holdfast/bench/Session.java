@@ -4,6 +4,7 @@ import dev.holdfast.bench.report.Figures;
 import dev.holdfast.bench.report.Figures.CurveFigures;
 import dev.holdfast.bench.report.Figures.WorkFigures;
 import dev.holdfast.bench.report.Machine;
+import dev.holdfast.bench.report.Metric;
 import dev.holdfast.bench.report.Numbers;
 import dev.holdfast.bench.report.Ratio;
 import dev.holdfast.bench.report.Sample;
@@ -13,6 +14,7 @@ import dev.holdfast.bench.trial.Growth;
 import dev.holdfast.bench.trial.Meter;
 import dev.holdfast.bench.trial.Profile;
 import dev.holdfast.bench.trial.RoundPlan;
+import dev.holdfast.bench.trial.Slices;
 import dev.holdfast.bench.trial.Trial;
 import dev.holdfast.bench.trial.TrialContext;
 import dev.holdfast.bench.trial.Work;
@@ -33,6 +35,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
@@ -70,6 +73,7 @@ final class Session implements AutoCloseable {
     private final Duration limit;
     private final @Nullable Path profiles;
     private final PrintWriter out;
+    private final Random random = new Random();
     private final Figures figures = new Figures();
     private final Set<String> printed = new HashSet<>();
 
@@ -228,16 +232,26 @@ final class Session implements AutoCloseable {
         for (Runner runner : runners) runner.trial().warmUp(plan.compiling());
         List<Runner> order = new ArrayList<>(runners);
         for (int round = 0; round < plan.warmups() + plan.rounds(); round++) {
-            for (Runner runner : order) {
-                Sample sample = runner.trial().run(plan.time());
-                if (round >= plan.warmups()) runner.rounds().add(sample);
-            }
+            List<Sample> samples = round(order.stream().map(Runner::trial).toList(), plan);
+            if (round >= plan.warmups())
+                for (int i = 0; i < order.size(); i++) order.get(i).rounds().add(samples.get(i));
             Collections.rotate(order, 1);
         }
         if (profiles != null && context.jvms().isEmpty()) for (Runner runner : runners) profile(work, runner, profiles);
         Map<String, List<Sample>> rounds = new LinkedHashMap<>();
         runners.forEach(runner -> rounds.put(runner.name(), runner.rounds()));
         return WorkFigures.of(work.id(), work.title(), rounds, work.expectations());
+    }
+
+    /** Runs one round, and returns the results in the order of the trials. */
+    private List<Sample> round(List<Trial> trials, RoundPlan plan) throws Exception {
+        List<Sample> samples = new ArrayList<>();
+        for (Trial trial : trials) samples.add(trial.run(plan.time()));
+        if (plan.slice().isZero()) return samples;
+        List<Slices.Count> counts = Slices.interleave(trials, plan.slicedTime(), plan.slice(), random);
+        for (int i = 0; i < trials.size(); i++)
+            samples.get(i).with(Metric.THROUGHPUT, counts.get(i).perSecond());
+        return samples;
     }
 
     /**

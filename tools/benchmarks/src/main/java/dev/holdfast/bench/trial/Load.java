@@ -20,12 +20,19 @@ import java.util.stream.LongStream;
 import org.HdrHistogram.Histogram;
 
 /** Threads that repeat what they do for some time. Hundreds of threads are virtual if the JVM supports that. */
-public final class Load {
+public final class Load implements Trial {
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final int MANY = 200;
     private static final long LONGEST_NANOS = 100_000_000_000L;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    /** Starting threads would take much of a slice. */
+    private static final ExecutorService SLICE_THREADS = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "bench-slice");
+        thread.setDaemon(true);
+        return thread;
+    });
 
     private record Worker(Action action, Histogram latencies) {
 
@@ -52,7 +59,14 @@ public final class Load {
         }
     }
 
-    private Load() {}
+    private final List<Action> actions;
+    private final Meter meter;
+
+    /** Each action runs in a thread of its own. */
+    Load(List<Action> actions, Meter meter) {
+        this.actions = actions;
+        this.meter = meter;
+    }
 
     /** Threads that share one client. */
     public static Trial.Opening of(int threads, Operation operation) {
@@ -61,12 +75,12 @@ public final class Load {
             String name = context.name();
             List<Action> actions = new ArrayList<>();
             for (int thread = 0; thread < threads; thread++) actions.add(operation.of(library, name, thread));
-            return time -> run(actions, time, context.meter());
+            return new Load(actions, context.meter());
         };
     }
 
-    /** Runs each action in a thread of its own. */
-    static Sample run(List<Action> actions, Duration time, Meter meter) throws Exception {
+    @Override
+    public Sample run(Duration time) throws Exception {
         List<Worker> workers = actions.stream().map(Worker::new).toList();
         CountDownLatch start = new CountDownLatch(1);
         ExecutorService threads = threads(actions.size());
@@ -106,10 +120,32 @@ public final class Load {
         }
     }
 
+    @Override
+    public Slices.Count count(Duration time) throws Exception {
+        long begin = System.nanoTime();
+        List<Future<Long>> running = actions.stream()
+                .map(action -> SLICE_THREADS.submit(() -> repeat(action, begin + time.toNanos())))
+                .toList();
+        long operations = 0;
+        for (Future<Long> each : running) operations += await(each, time);
+        return new Slices.Count(operations, System.nanoTime() - begin);
+    }
+
+    /** Runs an action at least once, and returns the number of operations. */
+    private static long repeat(Action action, long end) throws Exception {
+        long runs = 0;
+        do {
+            action.run();
+            runs++;
+        } while (System.nanoTime() - end < 0);
+        action.finish();
+        return runs * action.operations();
+    }
+
     /** Limits the wait, because some library may never grant the lock to a waiter. */
-    private static void await(Future<?> thread, Duration time) throws Exception {
+    private static <T> T await(Future<T> thread, Duration time) throws Exception {
         try {
-            thread.get(time.plus(PATIENCE).toMillis(), TimeUnit.MILLISECONDS);
+            return thread.get(time.plus(PATIENCE).toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             throw new IllegalStateException("a thread still waits after " + PATIENCE, e);
         }

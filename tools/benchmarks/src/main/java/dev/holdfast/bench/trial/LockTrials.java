@@ -5,7 +5,9 @@ import dev.holdfast.bench.subject.Action;
 import dev.holdfast.bench.subject.Gate;
 import dev.holdfast.bench.subject.Library;
 import dev.holdfast.bench.subject.Subject;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.HdrHistogram.Histogram;
 
 /** One thread that acquires locks, or tries to. */
@@ -51,13 +53,28 @@ public final class LockTrials {
         Action attempt = () -> {
             if (tried.tryAcquire().isPresent()) throw new IllegalStateException("a held lock was free");
         };
-        return time -> {
-            Gate.Held hold = held.acquire();
+        return new WhileHeld(held, new Load(List.of(attempt), context.meter()));
+    }
+
+    private record WhileHeld(Gate lock, Trial trial) implements Trial {
+
+        @Override
+        public Sample run(Duration time) throws Exception {
+            return holding(() -> trial.run(time));
+        }
+
+        @Override
+        public Slices.Count count(Duration time) throws Exception {
+            return holding(() -> trial.count(time));
+        }
+
+        private <T> T holding(Callable<T> work) throws Exception {
+            Gate.Held hold = lock.acquire();
             try {
-                return Load.run(List.of(attempt), time, context.meter());
+                return work.call();
             } finally {
                 hold.release();
             }
-        };
+        }
     }
 }

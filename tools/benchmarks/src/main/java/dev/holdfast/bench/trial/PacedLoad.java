@@ -29,7 +29,7 @@ final class PacedLoad implements Trial {
     /** At full speed: at the measured rate the JIT compiler would need many minutes. */
     @Override
     public void warmUp(Duration longest) throws Exception {
-        Trial unpaced = time -> Load.run(List.of(action), time, meter);
+        Trial unpaced = new Load(List.of(action), meter);
         unpaced.warmUp(longest);
     }
 

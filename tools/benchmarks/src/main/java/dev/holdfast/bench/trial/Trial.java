@@ -10,6 +10,11 @@ public interface Trial {
 
     Sample run(Duration time) throws Exception;
 
+    /** Runs for one of the {@link Slices}. Measures nothing else, because reading the meters would disturb so short a run. */
+    default Slices.Count count(Duration time) throws Exception {
+        throw new UnsupportedOperationException("this work cannot run in slices");
+    }
+
     /** Runs until the JVM has compiled the code, and for about so long at most. */
     default void warmUp(Duration longest) throws Exception {
         WarmUp.untilCompiled(longest, Duration.ofSeconds(1), time -> {

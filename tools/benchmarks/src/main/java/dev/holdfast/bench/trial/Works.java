@@ -116,7 +116,7 @@ public final class Works {
                         .by(LockTrials::tryOther, HOLDFAST_PLAIN)
                         .expect(value(READS).atMost(1.05), beside(REDISSON))
                         .alsoExpect(PLAIN_LOCK)
-                        .plan(RoundPlan::finer),
+                        .plan(usual -> usual.sliced(1)),
                 jvms(
                                 1,
                                 0,
@@ -156,7 +156,7 @@ public final class Works {
                                 beside(REDISSON).atLeast(1),
                                 ratio(HOLDFAST_JEDIS, LETTUCE, THROUGHPUT),
                                 ratio(HOLDFAST_JEDIS, REDISSON, THROUGHPUT))
-                        .plan(RoundPlan::finer),
+                        .plan(usual -> usual.sliced(1)),
                 increments("increment-16", "blocking, one counter", 16, Operation.use(COUNTER)),
                 increments("increment-64", "blocking, one counter", 64, Operation.use(COUNTER))
                         .expect(beside(LETTUCE).atLeast(1.5)),
@@ -226,7 +226,7 @@ public final class Works {
                 .by(ownLocks(threads), HOLDFAST_PLAIN)
                 .expect(beside(LETTUCE).atLeast(0.9), beside(REDISSON), beside(SPRING))
                 .alsoExpect(PLAIN_LOCK)
-                .plan(RoundPlan::finer);
+                .plan(usual -> usual.sliced(threads));
     }
 
     private static Work retained(int threads) {
