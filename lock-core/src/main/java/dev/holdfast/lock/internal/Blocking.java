@@ -49,9 +49,17 @@ public final class Blocking {
         return stage.isDone() || new Waiter(stage, false, longest).await();
     }
 
-    /** Whether the thread waits here for a stage that is not complete yet. For tests that control the time. */
+    /** Whether the thread waits here for a stage that is not complete yet. */
     public static boolean isWaiting(Thread thread) {
         return LockSupport.getBlocker(thread) instanceof Waiter waiter && !waiter.stage.isDone();
+    }
+
+    /**
+     * Wakes a thread that waits here, because its stage is probably about to complete. Waking takes longer than processing a
+     * reply, so the two overlap. A thread that finds its stage incomplete parks again.
+     */
+    public static void wakeEarly(Thread thread) {
+        if (isWaiting(thread)) LockSupport.unpark(thread);
     }
 
     /**

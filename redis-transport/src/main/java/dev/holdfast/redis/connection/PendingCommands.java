@@ -2,6 +2,7 @@ package dev.holdfast.redis.connection;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.internal.ErrorReply;
@@ -96,6 +97,11 @@ public final class PendingCommands {
         return command;
     }
 
+    /** Whether no command is in flight. */
+    public boolean isIdle() {
+        return pending.isEmpty();
+    }
+
     /** The outcome of a command for which there is no connection. */
     public CompletionStage<List<String>> notSent(CommandConnection connection, boolean closed) {
         return CompletableFuture.failedFuture(
@@ -185,6 +191,10 @@ public final class PendingCommands {
 
         private final Consumer<RuntimeException> onFailure;
         private final Thread caller = Thread.currentThread();
+
+        /** Whether no other command was in flight when this one began. */
+        private final boolean alone = isIdle();
+
         private final long startedNanos = time.nanos();
         private volatile int state = NEW;
 
@@ -219,6 +229,8 @@ public final class PendingCommands {
          */
         public boolean received(List<String> parts, @Nullable String error) {
             Reply first = own;
+            // Not under load, when the caller would take a processor from the threads that have work.
+            if (first == null && alone) Blocking.wakeEarly(caller);
             if (ping == null) {
                 settle(parts, error);
             } else if (first == null) {

@@ -8,6 +8,7 @@ import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.protocol.DefaultEndpoint;
+import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.internal.ThreadExecutorMap;
 import java.net.SocketAddress;
 import java.time.Duration;
@@ -30,7 +31,7 @@ final class LettuceConnection implements CommandConnection {
     private volatile Runnable whenReopened = () -> {};
 
     /** The connection's event loop, learned from the first reply: Lettuce does not name it. */
-    private volatile @Nullable Executor eventLoop;
+    private volatile @Nullable EventExecutor eventLoop;
 
     /**
      * @param openAnother opens another connection like this one; the duration is added to its command timeout
@@ -64,9 +65,10 @@ final class LettuceConnection implements CommandConnection {
         // With the options of an application's client, Lettuce may queue what it cannot send for as long as there is
         // no server.
         if (closed.get() || !connection.isOpen()) return pendingCommands.notSent(this, closed.get());
+        EventExecutor loop = eventLoop;
+        if (loop != null && pendingCommands.isIdle()) EventLoop.wakeEarly(loop);
         LettuceCommand command = new LettuceCommand(parts, ping, pendingCommands);
-        if (eventLoop == null)
-            command.pending().outcome().thenRun(() -> eventLoop = ThreadExecutorMap.currentExecutor());
+        if (loop == null) command.pending().outcome().thenRun(() -> eventLoop = ThreadExecutorMap.currentExecutor());
         try {
             if (withoutTimeouts == null) command.writeTo(connection::dispatch, connection::dispatch);
             else command.writeTo(withoutTimeouts::write, withoutTimeouts::write);
