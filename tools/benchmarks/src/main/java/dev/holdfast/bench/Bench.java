@@ -121,7 +121,7 @@ public final class Bench implements Callable<Integer> {
             names = "--minutes",
             paramLabel = "N",
             description =
-                    "start no benchmark after this time, 1 to 600 (default: 33; 600 with --all, --only or longer rounds)")
+                    "start no benchmark after this time, 1 to 600 (default: 40; 600 with --all, --only or longer rounds)")
     @Nullable
     Integer minutes;
 
@@ -194,7 +194,7 @@ public final class Bench implements Callable<Integer> {
                 number("--rounds", rounds, quick ? 3 : 5, 1, 100),
                 Duration.ofMillis(number("--millis", millis, quick ? 400 : 1_000, 10, 600_000)));
         boolean longer = plan.rounds() > 5 || plan.time().toMillis() > 1_000;
-        int limit = number("--minutes", minutes, isOverview() && !longer ? 33 : 600, 1, 600);
+        int limit = number("--minutes", minutes, isOverview() && !longer ? 40 : 600, 1, 600);
         Selection selection = selection();
         Figures figures;
         try (Session session = new Session(server(), plan, Duration.ofMinutes(limit), profile, out)) {

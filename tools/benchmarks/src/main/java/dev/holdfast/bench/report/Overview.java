@@ -130,6 +130,9 @@ public final class Overview {
                 Bare Lettuce is a baseline, not a peer: `SET NX PX`, compare-and-delete and `INCRBY`, with busy retries \
                 and no queue, fencing or renewal.
                 Holdfast batches Lettuce's socket writes; Spring, ShedLock and the baseline flush after each command.
+                Where the libraries are nearly equal (separate locks, another client's lock, increments by 1 thread), they alternate \
+                every 5 ms (50 ms
+                with 16 threads) in random order while throughput is measured.
 
                 """).append(table(rates()));
         text.append("\n## CPU, memory and startup\n\n").append(table(COSTS));
