@@ -51,15 +51,28 @@ class EarlyWakeUpTest {
             }
         });
         await(() -> sent.isDone() && caller.getState() == Thread.State.WAITING);
-        long before = timesParked(caller);
 
+        assertFirstReplyDoesNotWake(caller);
+        other.countDown();
+    }
+
+    @Test
+    void underLoadACallerIsNotWokenEarly() throws Exception {
+        commands.begin(List.of("PING"), null, failure -> {});
+        Thread caller = start(() -> result.complete(Blocking.join(send().outcome())));
+        await(() -> Blocking.isWaiting(caller) && caller.getState() == Thread.State.WAITING);
+
+        assertFirstReplyDoesNotWake(caller);
+        sent.join().received(List.of(tag), null);
+        assertThat(result.get()).containsExactly("OK", tag);
+    }
+
+    private void assertFirstReplyDoesNotWake(Thread caller) throws InterruptedException {
+        long before = timesParked(caller);
         sent.join().received(List.of("OK"), null);
         // A thread that was woken would park again by then.
         caller.join(200);
-        long after = timesParked(caller);
-        other.countDown();
-
-        assertThat(after).isEqualTo(before);
+        assertThat(timesParked(caller)).isEqualTo(before);
     }
 
     private PendingCommands.Command send() {

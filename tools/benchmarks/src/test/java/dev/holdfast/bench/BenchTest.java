@@ -3,9 +3,12 @@ package dev.holdfast.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.bench.report.Figures;
+import dev.holdfast.bench.report.Metric;
 import dev.holdfast.bench.report.Sample;
 import dev.holdfast.bench.subject.Subject;
 import dev.holdfast.bench.trial.RoundPlan;
+import dev.holdfast.bench.trial.Slices;
+import dev.holdfast.bench.trial.Trial;
 import dev.holdfast.bench.trial.Work;
 import dev.holdfast.bench.trial.Work.Contender;
 import dev.holdfast.rig.LocalRedis;
@@ -16,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -86,6 +90,45 @@ final class BenchTest {
             assertThat(figures.failures()).containsExactly("broken: java.lang.IllegalStateException: out of order");
         }
         assertThat(saved).containsExactly(1, 1, 2);
+    }
+
+    @Test
+    void aSlicedWorkTakesOnlyItsThroughputFromTheSlices() throws Exception {
+        Work work = new Work("sliced", "", 0, List.of(fixed("slow", 1), fixed("fast", 3)), List.of(), usual -> usual);
+        RoundPlan plan = new RoundPlan(0, Duration.ZERO, 3, Duration.ofMillis(10), Duration.ofMillis(5));
+        try (Session session = new Session(null, plan, Duration.ofHours(1), null, new PrintWriter(out))) {
+            Figures figures = session.run(
+                    new Session.Selection(List.of(work), List.of(), List.of(), List.of()), "./demo bench", each -> {});
+            assertThat(figures.works().get(0).contenders().values())
+                    .extracting(Sample::values)
+                    .containsExactly(
+                            Map.of(Metric.THROUGHPUT, 200.0, Metric.P99, 1.0),
+                            Map.of(Metric.THROUGHPUT, 600.0, Metric.P99, 3.0));
+        }
+    }
+
+    /** Reports this number as the operations of each slice, and as the p99 of each round. */
+    private static Contender fixed(String name, int number) {
+        return new Contender(name, Subject.JAVA, (subject, context) -> new Trial() {
+            @Override
+            public Sample run(Duration time) {
+                return new Sample().with(Metric.THROUGHPUT, -1).with(Metric.P99, number);
+            }
+
+            @Override
+            public Slices.Count count(Duration time) {
+                return new Slices.Count(number, time.toNanos());
+            }
+        });
+    }
+
+    /** The trial fails if the other client does not hold the lock during a slice. */
+    @Test
+    void triesOfAHeldLockRunInSlices(@TempDir Path directory) {
+        int code =
+                run("--quick", "--rounds=1", "--millis=20", "--only=try-other", "--out=" + directory.resolve("r.md"));
+        assertThat(code).as(out.toString() + err).isZero();
+        assertThat(out.toString()).containsPattern("plain lock / bare Lettuce, ops/s  [0-9]");
     }
 
     @ParameterizedTest
