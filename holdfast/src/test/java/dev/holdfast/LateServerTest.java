@@ -8,11 +8,13 @@ import dev.holdfast.lock.DistributedLock;
 import dev.holdfast.lock.Durability;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
+import dev.holdfast.redis.testing.Invariant;
 import dev.holdfast.redis.testing.RedisServer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -102,11 +104,10 @@ class LateServerTest {
         early.close();
         assertThat(early.connectionStatus().lastFailure()).hasMessageContaining("closed");
         server.restart();
+        BooleanSupplier alone = () -> server.command("CLIENT", "LIST").lines().count() == 1;
+        Awaitility.await("the end of the restart's own connections").until(alone::getAsBoolean);
         // More than the longest pause between two tries.
-        Awaitility.await()
-                .during(Duration.ofMillis(1100))
-                .atMost(Duration.ofSeconds(20))
-                .until(() -> server.command("CLIENT", "LIST").lines().count() == 1);
+        Invariant.holdsFor(Duration.ofMillis(1100), "no client", alone);
     }
 
     @Test

@@ -12,6 +12,7 @@ import dev.holdfast.redis.lettuce.LettuceTransport;
 import dev.holdfast.redis.redisson.RedissonTransport;
 import dev.holdfast.redis.testing.Authority;
 import dev.holdfast.redis.testing.ClientLibrary;
+import dev.holdfast.redis.testing.Invariant;
 import dev.holdfast.redis.testing.RedisServer;
 import dev.holdfast.rig.Ports;
 import java.io.IOException;
@@ -142,10 +143,7 @@ class TlsTest {
             Files.writeString(trusted, client.substring(0, client.indexOf(end) + end.length()));
             transport.reset();
             Awaitility.await().until(() -> catchThrowable(() -> ping(transport)) != null);
-            Awaitility.await()
-                    .during(Duration.ofMillis(300))
-                    .atMost(Duration.ofSeconds(20))
-                    .until(() -> catchThrowable(() -> ping(transport)) != null);
+            Invariant.holdsFor(Duration.ofMillis(300), "refused", () -> catchThrowable(() -> ping(transport)) != null);
             Files.copy(authority.certificates("ca"), trusted, StandardCopyOption.REPLACE_EXISTING);
             Awaitility.await()
                     .atMost(Duration.ofSeconds(30))

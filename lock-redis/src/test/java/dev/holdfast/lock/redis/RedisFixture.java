@@ -4,6 +4,7 @@ import dev.holdfast.lock.contract.LockFixture;
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.testing.ClientLibrary;
+import dev.holdfast.redis.testing.Invariant;
 import dev.holdfast.redis.testing.RedisServer;
 import dev.holdfast.redis.testing.SharedRedis;
 import java.time.Duration;
@@ -87,12 +88,7 @@ final class RedisFixture implements LockFixture {
 
     @Override
     public void during(Duration duration, String what, BooleanSupplier condition) {
-        Awaitility.await("still " + what)
-                .atMost(duration.plus(GENEROUS))
-                .pollDelay(Duration.ZERO)
-                .pollInterval(STEP)
-                .during(duration)
-                .until(condition::getAsBoolean);
+        Invariant.holdsFor(duration, what, condition);
     }
 
     @Override

@@ -14,6 +14,7 @@ import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.testing.ClientLibrary;
 import dev.holdfast.redis.testing.FakeServer;
 import dev.holdfast.redis.testing.FaultProxy;
+import dev.holdfast.redis.testing.Invariant;
 import dev.holdfast.redis.testing.RedisServer;
 import dev.holdfast.rig.RedisClient;
 import java.io.IOException;
@@ -74,9 +75,11 @@ class RedisStoreFaultTest {
         CompletionStage<Boolean> early = store.leave("job", a);
         assertThat(failure(early)).isInstanceOf(OutcomeUnknownException.class);
         server.thaw();
-        Awaitility.await("the ghost to be gone for good")
-                .during(Duration.ofMillis(300))
-                .until(() -> leavesAndIsFree());
+        Awaitility.await("the ghost to be gone").until(this::leavesAndIsFree);
+        Invariant.holdsFor(
+                Duration.ofMillis(300),
+                "gone",
+                () -> server.command("EXISTS", LOCK).equals("0"));
     }
 
     /**

@@ -6,6 +6,7 @@ import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.testing.ClientLibrary;
+import dev.holdfast.redis.testing.Invariant;
 import dev.holdfast.redis.testing.RedisServer;
 import dev.holdfast.redis.testing.ReplicatedServers;
 import java.time.Duration;
@@ -84,11 +85,7 @@ final class ReplicatedFixture implements LockFixture {
 
     @Override
     public void during(Duration time, String what, BooleanSupplier condition) {
-        Awaitility.await("still " + what)
-                .atMost(time.plus(GENEROUS))
-                .pollInterval(Duration.ofMillis(5))
-                .during(time)
-                .until(condition::getAsBoolean);
+        Invariant.holdsFor(time, what, condition);
     }
 
     @Override
