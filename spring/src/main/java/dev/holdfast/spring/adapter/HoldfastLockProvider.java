@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * ShedLock's locks, kept by Holdfast: declare it in place of ShedLock's {@code RedisLockProvider}, and every {@code
  * @SchedulerLock} stays as it is.
  *
- * <p>The times mean what they mean there, with one difference: a node that crashes frees its job after 30 s, not only
- * after {@code lockAtMostFor}.
+ * <p>The times mean what they mean there: {@code lockAtMostFor} is the lock's TTL, also during an outage of Redis or after
+ * a crash of the node.
  *
  * <p>With an {@code environment} the provider takes {@linkplain dev.holdfast.lock.PlainLock plain locks} on ShedLock's own
  * keys. So it keeps ShedLock's scope, and can replace {@code RedisLockProvider} node by node.

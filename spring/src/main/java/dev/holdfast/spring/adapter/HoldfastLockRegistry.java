@@ -18,9 +18,10 @@ import org.springframework.integration.support.locks.RenewableLockRegistry;
 /**
  * Spring Integration's locks, kept by Holdfast: declare it in place of {@code RedisLockRegistry}.
  *
- * <p>The locks belong to threads and are reentrant, and nested calls cost no round trip. A lock without a time to live
- * is renewed while it is held, without a task scheduler; one with a time to live ends after it, unless {@link
- * #renewLock} moves the end. Use {@link #onPlainKeys} to replace {@code RedisLockRegistry} instance by instance.
+ * <p>The locks belong to threads and are reentrant. A lock without a TTL gets the registry's {@code expireAfter}, by default
+ * 60 s, and the watchdog renews it without a task scheduler. A lock with a TTL expires after it, unless {@link #renewLock}
+ * or a re-entry restarts the TTL; a re-entry never shortens it. Use {@link #onPlainKeys} to replace {@code
+ * RedisLockRegistry} instance by instance.
  *
  * <p>{@code unlock()} throws {@link IllegalStateException} if the thread does not hold the lock, and {@link
  * ConcurrentModificationException} if the lock had expired. Conditions are not supported.
@@ -32,9 +33,13 @@ public final class HoldfastLockRegistry
     /** For ever, to whoever waits. */
     private static final Duration LONGEST = Check.MAX_WAIT;
 
+    /** As in {@code RedisLockRegistry}. */
+    private static final Duration DEFAULT_EXPIRE_AFTER = Duration.ofSeconds(60);
+
     private final Holdfast holdfast;
     private final String registryKey;
     private final boolean plain;
+    private final LeaseOptions options;
 
     /** What each thread holds, by the name of the lock. */
     @SuppressWarnings("ThreadLocalUsage") // Two registries may be over two servers.
@@ -48,13 +53,14 @@ public final class HoldfastLockRegistry
      * @param registryKey what the names of its locks begin with, before a colon
      */
     public HoldfastLockRegistry(Holdfast holdfast, String registryKey) {
-        this(holdfast, registryKey, false);
+        this(holdfast, registryKey, false, DEFAULT_EXPIRE_AFTER);
     }
 
-    private HoldfastLockRegistry(Holdfast holdfast, String registryKey, boolean plain) {
+    private HoldfastLockRegistry(Holdfast holdfast, String registryKey, boolean plain, Duration expireAfter) {
         this.holdfast = holdfast;
         this.registryKey = registryKey;
         this.plain = plain;
+        this.options = LeaseOptions.defaults().withDuration(expireAfter);
     }
 
     /**
@@ -66,7 +72,20 @@ public final class HoldfastLockRegistry
      * @param registryKey as given to {@code RedisLockRegistry}
      */
     public static HoldfastLockRegistry onPlainKeys(Holdfast holdfast, String registryKey) {
-        return new HoldfastLockRegistry(holdfast, Check.notNull("registryKey", registryKey), true);
+        return onPlainKeys(holdfast, registryKey, DEFAULT_EXPIRE_AFTER);
+    }
+
+    /**
+     * {@return a registry as by {@link #onPlainKeys(Holdfast, String)}, with another default TTL}
+     *
+     * @param holdfast the client, which stays open
+     * @param registryKey as given to {@code RedisLockRegistry}
+     * @param expireAfter as given to {@code RedisLockRegistry}: the TTL of locks that name none, which the watchdog renews;
+     *     from 10 ms to 24 h
+     * @throws IllegalArgumentException if {@code expireAfter} is out of range
+     */
+    public static HoldfastLockRegistry onPlainKeys(Holdfast holdfast, String registryKey, Duration expireAfter) {
+        return new HoldfastLockRegistry(holdfast, Check.notNull("registryKey", registryKey), true, expireAfter);
     }
 
     /**
@@ -95,14 +114,13 @@ public final class HoldfastLockRegistry
     public void expireUnusedOlderThan(long age) {}
 
     /**
-     * Renews the lock with the time to live that it has.
+     * Restarts the TTL that the lock was acquired with, or {@code expireAfter} if that is longer.
      *
      * @throws IllegalStateException if the thread does not hold the lock
      */
     @Override
     public void renewLock(Object lockKey) {
-        ThreadHold hold = held(name(lockKey));
-        if (!(hold.limit == null ? renewed(hold) : hold.limit.extend(hold.timeToLive))) throw lost(name(lockKey));
+        renewLock(lockKey, longer(held(name(lockKey)).timeToLive, options.duration()));
     }
 
     /**
@@ -113,12 +131,16 @@ public final class HoldfastLockRegistry
      */
     @Override
     public void renewLock(Object lockKey, Duration timeToLive) {
-        ThreadHold hold = held(name(lockKey));
-        if (!(hold.limit == null ? renewed(hold) : hold.limit.extend(timeToLive))) throw lost(name(lockKey));
+        if (!held(name(lockKey)).restart(timeToLive))
+            throw new IllegalStateException("the lock '" + name(lockKey) + "' cannot be renewed: it has expired");
     }
 
-    private static boolean renewed(ThreadHold hold) {
-        return hold.lease.isHeld();
+    private static Duration longer(Duration one, Duration other) {
+        return one.compareTo(other) > 0 ? one : other;
+    }
+
+    private static Duration atMost(Duration time) {
+        return time.compareTo(LONGEST) > 0 ? LONGEST : time;
     }
 
     private ThreadHold held(String name) {
@@ -126,10 +148,6 @@ public final class HoldfastLockRegistry
         ThreadHold hold = own == null ? null : own.get(name);
         if (hold == null) throw new IllegalStateException("this thread does not hold the lock '" + name + "'");
         return hold;
-    }
-
-    private static IllegalStateException lost(String name) {
-        return new IllegalStateException("the lock '" + name + "' cannot be renewed: it has expired");
     }
 
     /** What one thread holds, and how often it has entered. */
@@ -148,6 +166,16 @@ public final class HoldfastLockRegistry
 
         boolean isHeld() {
             return limit == null ? lease.isHeld() : limit.isHeld();
+        }
+
+        /** Returns false if the lock has expired. A lock without a TTL stays with the watchdog. */
+        boolean restart(Duration ttl) {
+            return limit == null ? lease.isHeld() : limit.extend(atMost(ttl));
+        }
+
+        /** As {@link #restart}, but the outer call keeps the time that it has left. */
+        boolean reenter(Duration ttl) {
+            return (limit != null && limit.remaining().compareTo(ttl) >= 0) ? isHeld() : restart(ttl);
         }
 
         ReleaseOutcome release() {
@@ -195,15 +223,11 @@ public final class HoldfastLockRegistry
                     lock -> wait.isZero() || wait.isNegative() ? lock.tryAcquire() : lock.tryAcquire(atMost(wait)));
         }
 
-        private static Duration atMost(Duration time) {
-            return time.compareTo(LONGEST) > 0 ? LONGEST : time;
-        }
-
         private <X extends Exception> boolean enter(@Nullable Duration timeToLive, LimitedLease.Acquiring<X> acquiring)
                 throws X {
             HoldTable<String, ThreadHold> own = holds.get();
             ThreadHold outer = own == null ? null : own.get(name);
-            if (outer != null && outer.isHeld()) {
+            if (outer != null && outer.reenter(timeToLive == null ? options.duration() : timeToLive)) {
                 outer.entries++;
                 return true;
             }
@@ -221,7 +245,7 @@ public final class HoldfastLockRegistry
 
         private <X extends Exception> @Nullable ThreadHold acquire(
                 @Nullable Duration timeToLive, LimitedLease.Acquiring<X> acquiring) throws X {
-            AdaptedLock lock = new AdaptedLock(holdfast, name, plain, LeaseOptions.defaults());
+            AdaptedLock lock = new AdaptedLock(holdfast, name, plain, options);
             if (timeToLive == null)
                 return acquiring
                         .from(lock)

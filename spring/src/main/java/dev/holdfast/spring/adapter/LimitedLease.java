@@ -13,19 +13,17 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A lease that ends at a time which its holder sets, and may move. Until then it is a short lease that is renewed: the
- * name of a crashed holder is free after 30 s, however late the end is.
+ * A manual lease with the TTL that its holder named, and may change later.
  *
- * <p>The last renewal is sent one lease duration before the end, so that the server frees the name at the end, also if
- * this process is gone by then. An end within the first second, or one that is moved to an earlier time, needs a
- * release.
+ * <p>Redis ends it, and nothing renews it. But a lease's duration is fixed, from 1 s to 24 h. So a timer emulates any other
+ * TTL: a shorter one by a release, a longer one by renewals, of which the last is sent one duration before the end.
  */
 final class LimitedLease {
 
     /** Shorter ones could be over before the answer that grants them. */
     private static final Duration SHORTEST = Duration.ofSeconds(1);
 
-    private static final Duration LONGEST = Duration.ofSeconds(30);
+    private static final Duration LONGEST = LeaseOptions.MAX_DURATION;
 
     private static final TimeSource TIME = TimeSource.system();
 
@@ -75,9 +73,14 @@ final class LimitedLease {
     }
 
     boolean isHeld() {
+        return remaining().compareTo(Duration.ZERO) > 0 && lease.isHeld();
+    }
+
+    /** The time until the end; zero or negative after it. */
+    Duration remaining() {
         mutex.lock();
         try {
-            return !ended && end - TIME.nanos() > 0 && lease.isHeld();
+            return ended ? Duration.ZERO : Duration.ofNanos(end - TIME.nanos());
         } finally {
             mutex.unlock();
         }
@@ -94,31 +97,19 @@ final class LimitedLease {
             return false;
         }
         long now = TIME.nanos();
-        if (lease.remaining().compareTo(limit) < 0) {
-            try {
-                lease.renew();
-            } catch (LeaseLostException e) {
-                return false;
-            }
-        } else {
-            now = renewedAt();
+        boolean renews = lease.remaining().compareTo(limit) < 0;
+        try {
+            if (renews) lease.renew();
+        } catch (LeaseLostException e) {
+            return false;
         }
         mutex.lock();
         try {
             if (ended) return false;
-            renewedAt = now;
-            end = TIME.nanos() + limit.toNanos();
+            if (renews) renewedAt = now;
+            end = now + limit.toNanos();
             schedule();
             return true;
-        } finally {
-            mutex.unlock();
-        }
-    }
-
-    private long renewedAt() {
-        mutex.lock();
-        try {
-            return renewedAt;
         } finally {
             mutex.unlock();
         }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.holdfast.Holdfast;
+import dev.holdfast.redis.testing.Invariant;
 import dev.holdfast.redis.testing.RedisServer;
 import java.time.Duration;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 class HoldfastLockProviderTest {
 
     private static final Duration LONG = Duration.ofMinutes(5);
+    private static final String KEY = "holdfast:{job}:lock";
 
     private final RedisServer server = RedisServer.shared();
     private final Holdfast holdfast = Holdfast.connect(server.uri());
@@ -47,6 +49,10 @@ class HoldfastLockProviderTest {
         try (Holdfast other = Holdfast.connect(server.uri())) {
             return other.lock(name).tryAcquire().isEmpty();
         }
+    }
+
+    private Duration ttl(String key) {
+        return Duration.ofMillis(Long.parseLong(server.command("PTTL", key)));
     }
 
     @Test
@@ -79,12 +85,10 @@ class HoldfastLockProviderTest {
     }
 
     @Test
-    void anExtendedLockOutlivesItsFirstEnd() throws InterruptedException {
-        SimpleLock first = lock("job", Duration.ofMillis(500), Duration.ZERO).orElseThrow();
-        SimpleLock extended =
-                first.extend(Duration.ofSeconds(20), Duration.ZERO).orElseThrow();
-        Thread.sleep(700);
-        assertThat(isLocked("job")).isTrue();
+    void anExtendedLockOutlivesItsFirstEnd() {
+        SimpleLock first = lock("job", Duration.ofSeconds(5), Duration.ZERO).orElseThrow();
+        SimpleLock extended = first.extend(LONG, Duration.ZERO).orElseThrow();
+        Invariant.holdsFor(Duration.ofSeconds(6), "locked", () -> ttl(KEY).toMillis() > 0);
         assertThatThrownBy(first::unlock).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> first.extend(LONG, Duration.ZERO)).isInstanceOf(IllegalStateException.class);
         extended.unlock();
@@ -101,9 +105,8 @@ class HoldfastLockProviderTest {
     @Test
     void anExtensionKeepsItsOwnShortestTime() {
         SimpleLock first = lock("job").orElseThrow();
-        first.extend(LONG, Duration.ofSeconds(1)).orElseThrow().unlock();
-        assertThat(isLocked("job")).isTrue();
-        Awaitility.await().until(() -> !isLocked("job"));
+        first.extend(LONG, Duration.ofMinutes(2)).orElseThrow().unlock();
+        assertThat(ttl(KEY)).isBetween(Duration.ofMinutes(1), Duration.ofMinutes(2));
     }
 
     @Test
@@ -157,9 +160,19 @@ class HoldfastLockProviderTest {
     }
 
     @Test
-    void aCrashedNodeFreesItsJobAfterOneShortLease() {
-        assertThat(lock("job", Duration.ofHours(4), Duration.ZERO)).isPresent();
-        assertThat(Long.parseLong(server.command("PTTL", "holdfast:{job}:lock")))
-                .isBetween(1L, 30_000L);
+    void theTtlIsLockAtMostForSoThatTheLockSurvivesAnOutage() {
+        LockConfiguration job = new LockConfiguration(ClockProvider.now(), "job", Duration.ofHours(4), Duration.ZERO);
+        assertThat(provider.lock(job)).isPresent();
+        assertThat(new HoldfastLockProvider(holdfast, "shop").lock(job)).isPresent();
+        assertThat(ttl(KEY)).isBetween(Duration.ofMinutes(239), Duration.ofHours(4));
+        assertThat(ttl("job-lock:shop:job")).isBetween(Duration.ofMinutes(239), Duration.ofHours(4));
+    }
+
+    @Test
+    void anExtensionRestartsTheTtl() {
+        SimpleLock first = lock("job").orElseThrow();
+        server.command("EXPIRE", KEY, "60");
+        assertThat(first.extend(LONG, Duration.ZERO)).isPresent();
+        assertThat(ttl(KEY)).isBetween(LONG.minusMinutes(1), LONG);
     }
 }

@@ -11,14 +11,15 @@ import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.redis.ForwardingTransport;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.Script;
+import dev.holdfast.redis.testing.Invariant;
 import dev.holdfast.redis.testing.RedisServer;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.ConcurrentModificationException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,6 +35,9 @@ import org.springframework.integration.support.locks.DistributedLock;
 /** The registry in place of Spring Integration's own. */
 @SuppressWarnings("LockNotBeforeTry") // the clients are closed after each test
 class HoldfastLockRegistryTest {
+
+    private static final String KEY = "holdfast:{shop:stock}:lock";
+    private static final Duration LONG = Duration.ofMinutes(10);
 
     private final RedisServer server = RedisServer.shared();
     private final AtomicInteger commands = new AtomicInteger();
@@ -56,7 +60,8 @@ class HoldfastLockRegistryTest {
 
         @Override
         public CompletionStage<List<String>> evalsha(Script script, List<String> keys, List<String> args) {
-            commands.incrementAndGet();
+            // Not the heartbeats, which come at any time.
+            if (keys.stream().anyMatch(key -> key.endsWith("}:lock"))) commands.incrementAndGet();
             return super.evalsha(script, keys, args);
         }
     }
@@ -94,7 +99,7 @@ class HoldfastLockRegistryTest {
 
     @Test
     void aThreadThatNeverUnlocksKeepsFewExpiredLeases() throws InterruptedException {
-        List<WeakReference<Lease>> leases = new ArrayList<>();
+        List<WeakReference<Lease>> leases = new CopyOnWriteArrayList<>();
         LockListener listener = new LockListener() {
             @Override
             public void acquired(Subject subject, Lease lease, Duration waited, Arrival arrival) {
@@ -143,13 +148,53 @@ class HoldfastLockRegistryTest {
                 .hasMessageContaining("differs from object to object");
     }
 
+    private void assertTtl(String key, Duration expected) {
+        assertThat(Long.parseLong(server.command("PTTL", key)))
+                .isBetween(expected.minusSeconds(29).toMillis(), expected.toMillis());
+    }
+
     @Test
-    void aTimeToLiveEndsTheLockUnlessItIsRenewed() throws InterruptedException {
+    void theTtlIsTheOneThatWasNamedSoThatTheLockSurvivesAnOutage() {
+        registry.obtain("stock").lock(LONG);
+        assertTtl(KEY, LONG);
+        HoldfastLockRegistry.onPlainKeys(one, "shop").obtain("named").lock(LONG);
+        assertTtl("shop:named", LONG);
+        HoldfastLockRegistry.onPlainKeys(one, "shop", LONG).obtain("configured").lock();
+        assertTtl("shop:configured", LONG);
+        HoldfastLockRegistry.onPlainKeys(one, "shop").obtain("default").lock();
+        assertTtl("shop:default", Duration.ofSeconds(60));
+        assertThatThrownBy(() -> HoldfastLockRegistry.onPlainKeys(one, "shop", Duration.ZERO))
+                .isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void aReentryOrARenewalRestartsTheTtl() {
         DistributedLock lock = registry.obtain("stock");
-        lock.lock(Duration.ofMillis(400));
-        registry.renewLock("stock", Duration.ofSeconds(20));
-        Thread.sleep(600);
-        assertThat(other.obtain("stock").tryLock()).isFalse();
+        lock.lock(LONG);
+        for (Runnable restart : List.<Runnable>of(() -> lock.lock(LONG), () -> registry.renewLock("stock"))) {
+            server.command("EXPIRE", KEY, "60");
+            restart.run();
+            assertTtl(KEY, LONG);
+        }
+    }
+
+    @Test
+    void aReentryDoesNotShortenTheTtl() {
+        DistributedLock lock = registry.obtain("stock");
+        lock.lock(LONG);
+        lock.lock(Duration.ofNanos(1));
+        lock.unlock();
+        Invariant.holdsFor(
+                Duration.ofMillis(200), "locked", () -> !other.obtain("stock").tryLock());
+        assertTtl(KEY, LONG);
+        lock.unlock();
+        assertThat(other.obtain("stock").tryLock()).isTrue();
+    }
+
+    @Test
+    void aTimeToLiveEndsTheLock() throws InterruptedException {
+        DistributedLock lock = registry.obtain("stock");
+        lock.lock(LONG);
         registry.renewLock("stock", Duration.ofMillis(50));
         assertThat(other.obtain("stock").tryLock(Duration.ofSeconds(10), Duration.ofSeconds(10)))
                 .isTrue();
@@ -168,11 +213,12 @@ class HoldfastLockRegistryTest {
         LockRegistryLeaderInitiator two = initiator(other, second);
         two.start();
         int before = commands.get();
-        Awaitility.await().during(Duration.ofMillis(200)).until(() -> !second.granted.isDone());
+        Invariant.holdsFor(Duration.ofMillis(200), "one leader", () -> !second.granted.isDone());
         assertThat(commands.get() - before).isLessThan(5);
         one.stop();
         Awaitility.await().until(() -> second.granted.isDone());
-        assertThat(first.revoked).isDone();
+        // The initiator unlocks before it tells its candidate.
+        Awaitility.await().until(first.revoked::isDone);
         two.stop();
     }
 
