@@ -3,7 +3,8 @@
  * - The hold belongs to the coroutine and to no thread: the block may suspend and go on elsewhere. No thread is
  *   blocked.
  * - A coroutine that is cancelled while it waits leaves the queue. If its lease arrives at that moment, it is released.
- * - A coroutine that is cancelled in its block releases before the cancellation is seen outside.
+ * - A coroutine that is cancelled in its block releases when the block and its children have ended, and before the
+ *   cancellation is seen outside.
  * - If the lease is lost, the block is cancelled, and the function throws [LeaseLostException].
  *
  * They throw [dev.holdfast.lock.BackendUnavailableException] or [dev.holdfast.lock.OutcomeUnknownException] if Redis

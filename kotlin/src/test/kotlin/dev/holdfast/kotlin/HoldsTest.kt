@@ -6,6 +6,7 @@ import dev.holdfast.lock.LeaseLostException
 import dev.holdfast.lock.LockLease
 import dev.holdfast.lock.spi.Kind
 import java.util.concurrent.CompletionStage
+import java.util.concurrent.CountDownLatch
 import java.util.concurrent.atomic.AtomicInteger
 import kotlin.time.Duration
 import kotlin.time.Duration.Companion.milliseconds
@@ -17,6 +18,7 @@ import kotlinx.coroutines.awaitCancellation
 import kotlinx.coroutines.cancelAndJoin
 import kotlinx.coroutines.launch
 import kotlinx.coroutines.runBlocking
+import kotlinx.coroutines.withContext
 import kotlinx.coroutines.yield
 import org.assertj.core.api.Assertions.assertThat
 import org.junit.jupiter.api.AfterEach
@@ -109,6 +111,29 @@ class HoldsTest {
             entered.await()
             assertThat(isFree()).isFalse()
             holder.cancelAndJoin()
+            assertThat(isFree()).isTrue()
+        }
+
+    @Test
+    fun `a cancelled holder keeps the lock until its blocking work has ended`() =
+        runBlocking<Unit> {
+            val entered = CompletableDeferred<Unit>()
+            val finish = CountDownLatch(1)
+            val holder = launch {
+                lock.withLock {
+                    withContext(Dispatchers.IO) {
+                        entered.complete(Unit)
+                        finish.await()
+                    }
+                }
+            }
+            entered.await()
+            holder.cancel()
+            yield()
+            val freeDuringWork = isFree()
+            finish.countDown()
+            holder.join()
+            assertThat(freeDuringWork).isFalse()
             assertThat(isFree()).isTrue()
         }
 

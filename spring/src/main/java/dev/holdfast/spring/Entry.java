@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -119,6 +120,32 @@ final class Entry {
 
     private static void tell(@Nullable CompletableFuture<LeaseLostException> listener, String reason) {
         if (listener != null) listener.complete(new LeaseLostException(reason));
+    }
+
+    /**
+     * Leaves now, or when the result completes if it is a stage.
+     *
+     * @param declared the type that the caller expects
+     * @return a copy in place of a running future, because {@code cancel} and {@code orTimeout} complete a future without
+     *     stopping its work. A subclass that the caller may depend on is not replaced
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // The copy gets the outcome.
+    @Nullable
+    Object leaveAfter(@Nullable Object result, Class<?> declared) {
+        boolean plain = result != null && result.getClass() == CompletableFuture.class;
+        // Not isDone() of a subclass: that of a minimal stage throws.
+        if (!(result instanceof CompletionStage<?> work)
+                || (plain && work.toCompletableFuture().isDone())) {
+            leave();
+            return result;
+        }
+        CompletableFuture<@Nullable Object> copy = new CompletableFuture<>();
+        work.whenComplete((value, failure) -> {
+            leaveAsync();
+            if (failure == null) copy.complete(value);
+            else copy.completeExceptionally(failure);
+        });
+        return plain || declared == CompletableFuture.class || declared == CompletionStage.class ? copy : result;
     }
 
     /** Blocks for the release of what this call acquired, unless others still use it. */

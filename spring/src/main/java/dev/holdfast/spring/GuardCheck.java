@@ -69,6 +69,8 @@ final class GuardCheck {
                         method,
                         "beyond its return: whoever uses its "
                                 + method.getReturnType().getSimpleName() + " later does so with nothing held");
+            if (holds && LateWork.isCustomFuture(method.getReturnType()))
+                tell(name, method, "after its caller cancels the result or times out: declare a CompletableFuture");
             if (isCallback(name, method, type))
                 tell(
                         name,

@@ -5,7 +5,6 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -71,17 +70,8 @@ final class GuardInterceptor implements MethodInterceptor {
             entry.leave();
             throw e;
         }
-        if (result instanceof CompletionStage<?> stage && !isDone(stage)) {
-            stage.whenComplete((value, e) -> entry.leaveAsync());
-        } else {
-            tellLate(guard, result);
-            entry.leave();
-        }
-        return result;
-    }
-
-    private static boolean isDone(CompletionStage<?> stage) {
-        return stage instanceof CompletableFuture<?> future && future.isDone();
+        tellLate(guard, result);
+        return entry.leaveAfter(result, guard.method().getReturnType());
     }
 
     /** A declared result was checked at start. What a method returns as an {@link Object} is known only now. */

@@ -2,6 +2,7 @@ package dev.holdfast.spring;
 
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.stream.BaseStream;
@@ -66,6 +67,11 @@ final class LateWork {
             if (LATE.contains(each.getName())) return true;
         return List.of(ClassUtils.getAllInterfacesForClass(type)).stream()
                 .anyMatch(each -> LATE.contains(each.getName()));
+    }
+
+    /** Whether the caller must get the method's own future, and so can complete it before its work has ended. */
+    static boolean isCustomFuture(Class<?> type) {
+        return CompletionStage.class.isAssignableFrom(type) && !type.isAssignableFrom(CompletableFuture.class);
     }
 
     /** Whether such a result may do a part of the work later: a function, or a stream that reads as it goes on. */

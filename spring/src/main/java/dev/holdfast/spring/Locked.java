@@ -19,7 +19,9 @@ import java.lang.annotation.Target;
  * on the thread that runs the method, also with {@code @Async}; each attempt of {@code @Retryable} acquires it anew.
  *
  * <p>If the method returns a {@link java.util.concurrent.CompletionStage} or a reactive type, the lock is held until
- * the result completes. A reactive method acquires it at each subscription, without blocking.
+ * the result completes. A reactive method acquires it at each subscription, without blocking. A caller that cancels or
+ * times out neither stops the work nor releases the lock: a future or {@code Mono} runs to its end, and a {@code Flux}
+ * is cancelled at its next element. To limit the work, put the timeout inside the method.
  *
  * <p>The lock is reentrant: a call within another one that holds the same lock on this thread, or in this reactive
  * chain, goes on at once. As with all advice of Spring, a method that the same object calls by {@code this} is not

@@ -7,6 +7,7 @@ import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseLostException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.aopalliance.intercept.MethodInvocation;
 import org.reactivestreams.Publisher;
 import org.springframework.aop.ProxyMethodInvocation;
@@ -18,8 +19,7 @@ import reactor.util.context.ContextView;
 
 /**
  * Guards methods that return a reactive type: each subscription acquires without blocking, calls the method, and
- * releases when its result completes, fails or is cancelled. The chain's context carries what is held, for nested
- * calls.
+ * releases when its {@linkplain ReactiveWork work has ended}. The chain's context carries what is held, for nested calls.
  */
 final class ReactiveCalls {
 
@@ -83,6 +83,9 @@ final class ReactiveCalls {
 
         private volatile boolean ended;
 
+        /** The subscription, and its work once that has begun. The last to end releases. */
+        private final AtomicInteger users = new AtomicInteger(1);
+
         /** Completes with the reason if the work has to stop. Kept here, because the client does not. */
         private CompletableFuture<LeaseLostException> lost = new CompletableFuture<>();
 
@@ -105,7 +108,7 @@ final class ReactiveCalls {
 
         Publisher<Object> run(Guard guard, Holdfast holdfast, Publisher<Object> work) {
             return Mono.fromFuture(answer(), true).flatMapMany(held -> {
-                if (held) return guarded(work);
+                if (held) return users.compareAndSet(1, 2) ? ReactiveWork.of(guarded(work), this::leave) : Flux.empty();
                 if (guard.onBusy() != OnBusy.SKIP)
                     return Flux.error(entry.demand().busy());
                 SkippedCalls.tell(guard, entry.demand(), holdfast);
@@ -139,7 +142,11 @@ final class ReactiveCalls {
             ended = true;
             // If it is too late to give up, the lease has arrived, or does so at this moment.
             asked.cancel(false);
-            acquired.whenComplete((held, failure) -> entry.leaveAsync());
+            acquired.whenComplete((held, failure) -> leave());
+        }
+
+        private void leave() {
+            if (users.decrementAndGet() == 0) entry.leaveAsync();
         }
     }
 }

@@ -193,6 +193,15 @@ class GuardCheckTest {
         }
     }
 
+    static class OwnFuture extends CompletableFuture<String> {}
+
+    static class NotCopied {
+        @Locked("a")
+        public OwnFuture ship() {
+            return new OwnFuture();
+        }
+    }
+
     @Test
     void whatTakesNoEffectOnItsBeanIsLogged() {
         assertThat(logged(Early.class, Orders.class))
@@ -204,6 +213,7 @@ class GuardCheckTest {
                 .contains(
                         "AtTheStart.load", "AtTheStart.afterPropertiesSet", "when Spring creates or destroys the bean");
         assertThat(logged(UsedLater.class)).contains("UsedLater.supplier", "UsedLater.stream", "with nothing held");
+        assertThat(logged(NotCopied.class)).contains("NotCopied.ship", "declare a CompletableFuture");
         assertThat(logged(Orders.class)).isEmpty();
     }
 

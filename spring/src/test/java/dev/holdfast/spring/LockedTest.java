@@ -33,7 +33,6 @@ class LockedTest {
     static class Orders {
 
         private final LockTemplate locks;
-        final CompletableFuture<String> later = new CompletableFuture<>();
 
         Orders(LockTemplate locks) {
             this.locks = locks;
@@ -66,8 +65,8 @@ class LockedTest {
         }
 
         @Locked("order:#{#id}")
-        public CompletableFuture<String> payLater(long id) {
-            return later;
+        public CompletableFuture<String> payLater(long id, CompletableFuture<String> work) {
+            return work;
         }
 
         @Locked("order:#{#order}")
@@ -134,9 +133,11 @@ class LockedTest {
 
     @Test
     void aMethodThatReturnsAFutureHoldsTheLockUntilItCompletes() {
-        CompletableFuture<String> result = orders.payLater(1);
+        CompletableFuture<String> work = new CompletableFuture<>();
+        CompletableFuture<String> result = orders.payLater(1, work);
         assertThat(holdfast.lock("order:1").tryAcquire()).isEmpty();
-        result.complete("paid");
+        work.complete("paid");
+        assertThat(result).isCompletedWithValue("paid");
         Awaitility.await().until(() -> holdfast.lock("order:1").tryAcquire().isPresent());
     }
 

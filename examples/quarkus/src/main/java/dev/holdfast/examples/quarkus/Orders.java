@@ -29,9 +29,10 @@ public class Orders {
     @POST
     @Path("/ship")
     public CompletionStage<String> ship(@PathParam("id") long id) {
-        return holdfast.lock("order:" + id).acquireAsync().thenCompose(lease -> {
+        CompletionStage<String> shipped = holdfast.lock("order:" + id).acquireAsync().thenCompose(lease -> {
             String answer = "shipped with token " + lease.fencingToken();
             return lease.releaseAsync().thenApply(released -> answer);
         });
+        return shipped.toCompletableFuture().copy(); // cancelling the copy cannot skip the release
     }
 }
