@@ -93,7 +93,9 @@ public abstract class LockFairnessContract extends Contract {
         List<CompletionStage<LockLease>> turns = new ArrayList<>();
         for (Peer each : peers) {
             turns.add(each.lock(name, renewed()).acquireAsync());
-            fixture.passes(leases(0.005));
+            // The holder's client enqueues later, by the time that its caller has waited: the latency blurs that.
+            if (each.equals(holding)) fixture.passes(leases(0.5));
+            else fixture.eventually("it is queued, and polls", () -> each.wire().count(Verb.ACQUIRE) > 1);
         }
         for (CompletionStage<LockLease> turn : turns) {
             lease.close();

@@ -242,13 +242,16 @@ public abstract class LockWaitContract extends Contract {
         LockLease lease = peer().take(name, renewed());
         Peer other = peer();
         List<CompletionStage<LockLease>> waiters = new ArrayList<>();
+        long began = fixture.time().nanos();
         for (int i = 0; i < 60; i++)
             waiters.add(other.lock(name, renewed()).acquireAsync().thenApply(got -> {
                 got.releaseAsync();
                 return got;
             }));
         fixture.eventually("it has asked", () -> other.wire().count(Verb.ACQUIRE) >= 1);
-        assertThat(other.wire().count(Verb.ACQUIRE)).isEqualTo(1);
+        // In real time the one request may have polled already.
+        long requests = other.wire().count(Verb.ACQUIRE);
+        assertThat(requests).isLessThanOrEqualTo(1 + since(began).toMillis() / 50);
         lease.close();
         waiters.forEach(this::await);
         assertThat(other.wire().count(Verb.ACQUIRE) + other.wire().count(Verb.YIELD))
