@@ -245,14 +245,6 @@
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
-        <configuration>
-          <parameter>
-            <excludes>
-              <!-- New since the release, with a default value. japicmp takes it for an abstract method. -->
-              <exclude>dev.holdfast.spring.Idempotent#scope()</exclude>
-            </excludes>
-          </parameter>
-        </configuration>
       </plugin>
     </plugins>
   </build>
