@@ -394,7 +394,8 @@ public class Holdfast implements AutoCloseable {
 
     /**
      * Closes everything: completes the counters' calls, fails all waiting callers, and disconnects. Leases that are
-     * still held are lost, and released after their holders were notified; see {@link Locks#close()}. Blocks for the server's answers, but for three times the patience at most. May be repeated.
+     * still held are lost, and expire unless {@link Locks#close()} can release them. Blocks for 2 s and three times the
+     * patience at most. May be repeated.
      */
     @Override
     public void close() {

@@ -115,8 +115,7 @@ public final class HoldfastQuorum implements AutoCloseable {
 
     /**
      * Closes everything: fails all waiting callers, and disconnects. Leases that are still held are lost, and
-     * released after their holders were notified; see {@link Locks#close()}. Blocks for the servers'
-     * answers, but no longer than the patience. May be repeated.
+     * expire unless {@link Locks#close()} can release them. Blocks for 2 s and the patience at most. May be repeated.
      */
     @Override
     public void close() {

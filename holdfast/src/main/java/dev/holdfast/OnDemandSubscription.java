@@ -4,7 +4,6 @@ import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Backoff;
 import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.DelayedCommands;
-import dev.holdfast.lock.internal.Gaps;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.ForwardingTransport;
@@ -126,7 +125,7 @@ final class OnDemandSubscription {
         timer.close();
         if (!current.compareAndSet(none, next)) next.close();
         // Scripts have run without the subscription: waiters poll, and holders revalidate.
-        else if (!stopDelaying()) Gaps.runWithoutGap(resumed);
+        else if (!stopDelaying()) resumed.run();
     }
 
     private void retry(int failures, RuntimeException cause) {

@@ -119,13 +119,17 @@ public interface DistributedLock {
      * was lost meanwhile, its outermost {@code unlock()} throws {@link LeaseLostException}. A thread that has lost its
      * hold can lock again, also before that {@code unlock()}; each {@code unlock()} then ends the innermost hold.
      * Conditions are not supported.
+     *
+     * <p>If a suspension or a step of the wall clock has put the lease in doubt, a nested hold first {@linkplain Lease#renew()
+     * renews} it.
      */
     Lock asJavaLock();
 
     /**
      * {@return the lease that the current thread holds through {@link #asJavaLock()}; empty if it holds none, or has lost it} The
      * counterpart of {@code isHeldByCurrentThread()}, with the remaining time and the fencing token. Release the lock with
-     * {@code unlock()}, not through the lease. No I/O.
+     * {@code unlock()}, not through the lease. A lease in doubt, as after a step of the wall clock, is present although {@code
+     * isHeld()} is false. No I/O.
      *
      * @throws UnsupportedOperationException in an implementation outside this library that does not override it
      */

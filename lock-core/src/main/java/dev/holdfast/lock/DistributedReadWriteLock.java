@@ -52,8 +52,8 @@ public interface DistributedReadWriteLock {
      * @return the read lease, with a larger fencing token
      * @throws LeaseLostException if the write lease was no longer held; nothing is held then
      * @throws BackendUnavailableException if the store could not be asked; the write lease is still held
-     * @throws OutcomeUnknownException if the store did not answer; nothing is held then, and whatever the store did is
-     *     undone in the background
+     * @throws OutcomeUnknownException if the store did not answer; the given lease is lost then, and its release
+     *     undoes whatever the store did
      * @throws IllegalStateException if the lease is already being downgraded
      */
     LockLease downgrade(LockLease write);
@@ -77,8 +77,8 @@ public interface DistributedReadWriteLock {
      *     readers, and the read lease is still held
      * @throws LeaseLostException if the read lease was no longer held
      * @throws BackendUnavailableException if the store could not be asked; the read lease is still held
-     * @throws OutcomeUnknownException if the store did not answer; nothing is held then, and whatever the store did is
-     *     undone in the background
+     * @throws OutcomeUnknownException if the store did not answer; the given lease is lost then, and its release
+     *     undoes whatever the store did
      * @throws IllegalStateException if the lease is already being upgraded
      */
     Optional<LockLease> tryUpgrade(LockLease read);

@@ -20,8 +20,8 @@ import java.util.concurrent.CompletionStage;
  * <p><b>Size.</b> The first use stores the number of permits. Later users must give the same number, or one that the
  * semaphore had since then: after a {@link #resize(int)}, clients that know an older number can go on, and the new
  * number applies to all. The store forgets the number when nobody has used the semaphore for 48 h, or when it loses
- * its data. Clients of Redis that are still open then restore the number they saw last, and are not refused for a size
- * they have worked with. Each remembers the 1 024 semaphores that it used last.
+ * its data. The next user then sets it, and open clients of Redis are not refused for a size that they have used. Each
+ * remembers the 1 024 sizes that it used last.
  *
  * <p><b>Threads and errors.</b> Instances are immutable, cheap to create, and safe for use by many threads. All methods
  * fail as those of a {@link DistributedLock} do, and with {@link SemaphoreSizeException} if the sizes differ.

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionStage;
  * before the request was sent, and is shortened by 1 % and 2 ms for clocks that run at different rates. So these
  * answers are never more optimistic than the store.
  *
- * <p>A lease that was not released and that the application can no longer reach is no longer renewed, and is reported
- * to {@link LockListener#abandoned}.
+ * <p>A lease that is garbage-collected without a release is reported to {@link LockListener#abandoned}. It is renewed until
+ * the thread that acquired it has ended; after an asynchronous acquisition, until the client is closed.
  */
 public interface Lease extends AutoCloseable {
 

@@ -163,10 +163,15 @@ public final class Locks implements AutoCloseable {
     }
 
     /**
-     * Closes the client. Waiting callers fail with {@link IllegalStateException}. Leases that are still held are lost
-     * with {@link LossCause#REVOKED}; each is released after the dependents of its {@link Lease#whenLost()} have run.
-     * Blocks until the store has answered, but no longer than the patience: a lease that is not released by then
-     * expires. The store stays open, as it belongs to whoever opened it. May be repeated.
+     * Closes the client. Waiting callers fail with {@link IllegalStateException}. Leases that are still held are no longer
+     * renewed, and are reported lost with {@link LossCause#REVOKED}.
+     *
+     * <p>A lease that this thread or an ended thread acquired by a blocking call is released, after the dependents of its
+     * {@link Lease#whenLost()} have run. Any other holder may still be working: this method waits up to 2 s (or the patience,
+     * if shorter) for its release, and otherwise leaves the lease to its TTL. It then blocks until the store has answered the
+     * releases, but no longer than the patience.
+     *
+     * <p>The store stays open, as it belongs to whoever opened it. May be repeated.
      */
     @Override
     public void close() {
@@ -311,7 +316,7 @@ public final class Locks implements AutoCloseable {
                     application,
                     clientId,
                     random,
-                    false);
+                    null);
             client.tell(listener -> listener.opened(client.occupancy));
             return new Locks(client);
         }

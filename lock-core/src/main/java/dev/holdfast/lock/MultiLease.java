@@ -8,7 +8,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
@@ -93,17 +92,7 @@ public final class MultiLease implements Lease {
     @Override
     public CompletionStage<LossCause> whenLost() {
         CompletableFuture<LossCause> first = new CompletableFuture<>();
-        // A closing client must not release any of the names while the dependents still run.
-        CompletableFuture<Boolean> notified = new CompletableFuture<>();
-        AtomicBoolean lost = new AtomicBoolean();
-        for (LeaseHandle.OfLock lease : leases) {
-            lease.delayReleaseOnClose(notified);
-            lease.whenLost().thenAccept(cause -> {
-                if (lost.getAndSet(true)) return;
-                first.complete(cause);
-                notified.complete(true);
-            });
-        }
+        for (LockLease lease : leases) lease.whenLost().thenAccept(first::complete);
         return first.minimalCompletionStage();
     }
 

@@ -137,7 +137,7 @@ class PermitsTest {
                 assertThat(calls(old)).isEqualTo(2);
             }
             try (AnnotationConfigApplicationContext next = instance(server, 3)) {
-                server.command("FLUSHALL"); // Open clients restore the size that they saw last.
+                server.command("FLUSHALL"); // The next caller sets the size.
                 assertThat(calls(next)).isEqualTo(3);
                 assertThat(next.getBean(Limited.class).ask(1).block()).isEqualTo("answer");
                 assertThat(old.getBean(Limited.class).ask(1).block()).isEqualTo("answer");

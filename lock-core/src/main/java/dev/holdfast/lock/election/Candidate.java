@@ -180,7 +180,7 @@ final class Candidate {
             pauseBeforeNextAttempt();
             return wasCurrent;
         });
-        if (current) lost.interrupt();
+        if (current) lost.lost();
         callbacks.deliver();
     }
 

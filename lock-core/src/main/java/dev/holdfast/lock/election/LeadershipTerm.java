@@ -2,7 +2,6 @@ package dev.holdfast.lock.election;
 
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.internal.Blocking;
-import dev.holdfast.lock.internal.EngineLease;
 import dev.holdfast.lock.internal.Interruptible;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
@@ -40,7 +39,6 @@ final class LeadershipTerm {
 
     /** Starts the task, if there is one. {@code ended} is called when the task ends, with its exception or null. */
     void begin(BiConsumer<LeadershipTerm, @Nullable Throwable> ended) {
-        if (lease instanceof EngineLease own) own.delayReleaseOnClose(stopped);
         Work started = work;
         if (started == null) {
             taskReturned.complete(null);
@@ -76,9 +74,10 @@ final class LeadershipTerm {
         listenerReturned.complete(null);
     }
 
-    /** Interrupts the task, because the leadership is over. */
-    void interrupt() {
+    /** Interrupts the task. The store may still have the lost lease, which is released when the leader's work has stopped. */
+    void lost() {
         taskThread.interrupt();
+        stopped.thenRun(lease::releaseAsync);
     }
 
     /** Releases the lease when the leader's work has stopped, or when the grace is over. */

@@ -176,13 +176,13 @@ final class AcquireAttempt {
 
     /** Releases a lease that nobody holds before the name is requested. Only before the first request. */
     void releaseFirst(StoreLease idle) {
-        staleOwners = idle.ownerIds();
+        staleOwners = List.of(idle.owner);
         longestLease = StoreLease.longest(idle.options);
     }
 
-    /** As {@link LocalResource#resumed}. With new ids, no grant is used under the present one any more. */
-    void resumed(boolean newIds, List<Runnable> actions) {
-        if (newIds) nextOwner = client.successorOf(owner);
+    /** As {@link LocalResource#resumed}. A clone of this process may wait under the same id, so no grant to it is used. */
+    void resumed(List<Runnable> actions) {
+        nextOwner = client.successorOf(owner);
         askNow(actions);
     }
 
@@ -256,7 +256,6 @@ final class AcquireAttempt {
         offered = 0;
     }
 
-    /** One after the other: see {@link OwnerIds}. */
     private CompletionStage<Boolean> leaveAll(List<OwnerId> stale) {
         CompletionStage<Boolean> left = CompletableFuture.completedFuture(false);
         for (OwnerId id : stale) left = left.thenCompose(held -> client.store.leave(resource.name(), id));

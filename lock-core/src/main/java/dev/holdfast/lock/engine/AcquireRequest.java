@@ -39,13 +39,8 @@ final class AcquireRequest {
     /** The thread to interrupt when the hold is lost; null if none. */
     final @Nullable Thread toInterrupt;
 
-    /**
-     * The thread that blocks in this call, for inspection; 0 for an asynchronous call. Only its id, because a reference
-     * would keep the thread from being collected.
-     */
-    long threadId;
-
-    String threadName;
+    /** The thread that blocks in this call. */
+    Acquirer acquirer;
 
     /** The trace of the call. */
     LockTracer.Trail trail = LockTracer.Trail.NONE;
@@ -88,14 +83,12 @@ final class AcquireRequest {
         this.startedAt = client.time.nanos();
         this.longestWait = wait == null ? Long.MAX_VALUE : wait.toNanos();
         this.toInterrupt = interrupted ? thread : null;
-        this.threadId = thread == null ? 0 : thread.getId();
-        this.threadName = thread == null ? "" : thread.getName();
+        this.acquirer = thread == null ? Acquirer.ASYNCHRONOUS : new Acquirer(thread);
     }
 
     /** Takes over the caller and the trace of an earlier call, which this request continues. */
     AcquireRequest inNameOf(Hold earlier) {
-        threadId = earlier.threadId;
-        threadName = earlier.threadName;
+        acquirer = earlier.acquirer;
         trail = earlier.trail;
         return this;
     }

@@ -6,6 +6,7 @@ import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.LockListener;
 import dev.holdfast.lock.LockListener.Arrival;
 import dev.holdfast.lock.LockListener.Refusal;
+import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.Subject;
@@ -31,14 +32,13 @@ import org.jspecify.annotations.Nullable;
  * Upgrades or downgrades one hold of a read/write lock, in one operation of the store.
  *
  * <p>States: asking the store; pausing, while an upgrade waits for other readers to leave; completed. The store does not
- * notify anybody when a reader is the only one left, so an upgrade asks again and again. It also pauses after a reconnect, until
- * the store has confirmed the lease's new owner id.
+ * notify anybody when a reader is the only one left, so an upgrade asks again and again.
  *
  * <p>Invariant: the old hold stays valid until the store has answered. Then it is either replaced by the new one, or goes
  * on as it was.
  *
- * <p>Failure case: without an answer nobody can know which of the two owners exists in the store. Both are removed, and
- * the old hold is lost.
+ * <p>Failure case: without an answer nobody can know which of the two owners exists in the store. The old hold is lost,
+ * and both owners are removed when its holder releases it.
  */
 final class Conversion {
 
@@ -57,7 +57,6 @@ final class Conversion {
     private final AtomicBoolean pausing = new AtomicBoolean();
 
     private volatile boolean givenUp;
-    private @Nullable Long unconfirmedSince;
 
     private Conversion(LockClient client, Hold from, Mode to, Duration wait) {
         this.client = client;
@@ -131,24 +130,9 @@ final class Conversion {
 
     /** Other readers share the lock: pauses, or gives up when the time is over. */
     private void busy() {
-        unconfirmedSince = null;
         long left = request.end() - client.time.nanos();
         if (left <= 0) result.complete(Optional.empty());
         else pause(left);
-    }
-
-    /** Nobody knows under which id the store has the lease: pauses, or fails when the patience is over. */
-    private void unconfirmed() {
-        long now = client.time.nanos();
-        if (unconfirmedSince == null) unconfirmedSince = now;
-        long left = unconfirmedSince + client.patience.toNanos() - now;
-        if (left > 0) pause(left);
-        else
-            fail(Failures.notDoneWithin(
-                    client.patience,
-                    from.resource.subject().toString(),
-                    "the store has not confirmed the lease since a reconnect",
-                    null));
     }
 
     private void pause(long left) {
@@ -167,8 +151,7 @@ final class Conversion {
         else if (from.storeLease.isReserved())
             fail(new IllegalStateException(
                     "the lease of " + from.resource.subject() + " is being up- or downgraded already"));
-        else if (from.isShared()) busy();
-        else unconfirmed();
+        else busy();
     }
 
     private void send() {
@@ -196,18 +179,17 @@ final class Conversion {
         AskedAt sent = AskedAt.now(client.time);
         client.awaitCopies(name(), nextOwner, lease, wanted).whenComplete((done, failure) -> {
             if (failure == null) granted(grant, sent.plus(lease));
-            else removeBoth(Futures.cause(failure));
+            else loseHold(Futures.cause(failure));
         });
     }
 
     private void granted(long grant, Deadline deadline) {
         if (deadline.remaining(client.time) == 0) {
-            removeBoth(new OutcomeUnknownException(AcquireAttempt.TOO_LATE, null));
+            loseHold(new OutcomeUnknownException(AcquireAttempt.TOO_LATE, null));
             return;
         }
         if (!from.resource.endWithoutRelease(from)) {
-            RetryingRelease.leave(client, name(), nextOwner, StoreLease.longest(from.storeLease.options));
-            fail(from.endedException());
+            loseHold(from.endedException());
             return;
         }
         ended();
@@ -221,33 +203,24 @@ final class Conversion {
         result.complete(Optional.of(new LeaseHandle.OfLock(hold)));
     }
 
-    /** After a failover the store may have the lease under an earlier owner id. A renewal finds that out. */
     private void notHolder() {
-        if (from.storeLease.ownerIds().size() > 1) {
-            keepOldHold(() -> from.resource.runUnderMutex(actions -> {
-                if (from.isHeld()) from.storeLease.confirm(true, actions);
-            }));
-            client.renewals.send();
-            unconfirmed();
-        } else {
-            from.resource.loseRefused(from);
-            fail(from.endedException());
-        }
+        from.resource.lose(from, LossCause.REFUSED);
+        fail(from.endedException());
     }
 
     private void failed(Throwable failure) {
         if (failure instanceof BackendUnavailableException) {
             keepOldHold(() -> result.completeExceptionally(failure));
         } else {
-            removeBoth(failure);
+            loseHold(failure);
         }
     }
 
-    private void removeBoth(Throwable failure) {
-        OwnerId owner = from.storeLease.owner;
-        from.resource.endWithoutRelease(from);
-        RetryingRelease.leaveAgain(client, name(), owner, StoreLease.longest(from.storeLease.options));
-        RetryingRelease.leaveAgain(client, name(), nextOwner, StoreLease.longest(from.storeLease.options));
+    /** The holder may go on working, and the store may have its lease under either owner. */
+    private void loseHold(Throwable failure) {
+        from.resource.lose(from, LossCause.EXPIRED);
+        Duration lease = StoreLease.longest(from.storeLease.options);
+        from.whenReleased().thenRun(() -> RetryingRelease.leaveAgain(client, name(), nextOwner, lease));
         fail(failure);
     }
 

@@ -13,6 +13,7 @@ import java.lang.System.Logger.Level;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,11 +36,7 @@ final class Hold {
     final long startedAt;
     final long fencingToken;
 
-    /** The thread of the call that acquired it, see {@link AcquireRequest#threadId}. */
-    final long threadId;
-
-    final String threadName;
-
+    final Acquirer acquirer;
     final LockTracer.Trail trail;
 
     /** Set by the first release: the outcome for that release and for every repetition. */
@@ -68,9 +65,7 @@ final class Hold {
     /** Set when the client is closed. Completes when the dependents of {@link #lossFuture} have run. */
     private @Nullable CompletableFuture<Boolean> notified;
 
-    /** See {@link #delayReleaseOnClose}. */
-    private @Nullable CompletableFuture<?> stopped;
-
+    private @Nullable CompletableFuture<Boolean> releaseCalled;
     private @Nullable CompletableFuture<String> releaseRequest;
     private boolean releaseRequested;
 
@@ -83,8 +78,7 @@ final class Hold {
         this.resource = resource;
         this.storeLease = storeLease;
         this.toInterrupt = request.toInterrupt;
-        this.threadId = request.threadId;
-        this.threadName = request.threadName;
+        this.acquirer = request.acquirer;
         this.trail = request.trail;
         this.arrival = arrival;
         this.startedAt = startedAt;
@@ -168,19 +162,31 @@ final class Hold {
         };
     }
 
-    /** Prepares the loss by which a closing client ends this hold. Completes when the holder has been notified of it. */
-    CompletableFuture<?> closing() {
-        // This thread knows, and an interrupt would disturb the closing of the connections.
-        if (toInterrupt == Thread.currentThread()) toInterrupt = null;
-        CompletableFuture<Boolean> done = new CompletableFuture<>();
-        notified = done;
-        if (lossFuture == null) done.complete(true);
-        return stopped == null ? done : CompletableFuture.allOf(done, stopped);
+    /** Prepares the loss by which a closing client ends this hold. */
+    void closing(long closerId) {
+        // That thread knows, and an interrupt would disturb the closing of the connections.
+        if (acquirer.threadId == closerId) toInterrupt = null;
+        notified = lossFuture == null ? CompletableFuture.completedFuture(true) : new CompletableFuture<>();
     }
 
-    /** If the client is closed during this hold, it releases the lease only after this stage. */
-    void delayReleaseOnClose(CompletableFuture<?> stage) {
-        resource.runUnderMutex(actions -> stopped = stopped == null ? stage : CompletableFuture.allOf(stopped, stage));
+    /** Completes when the dependents of {@link #whenLost} have run. Only after {@link #closing}. */
+    CompletableFuture<?> whenNotified() {
+        return Objects.requireNonNull(notified);
+    }
+
+    /** Completes when the holder has called for the release, also after a loss. */
+    CompletableFuture<?> whenReleased() {
+        return resource.callUnderMutex(actions -> {
+            if (released != null) return CompletableFuture.completedFuture(true);
+            if (releaseCalled == null) releaseCalled = new CompletableFuture<>();
+            return releaseCalled;
+        });
+    }
+
+    void markReleased(CompletableFuture<ReleaseOutcome> outcome, List<Runnable> actions) {
+        released = outcome;
+        CompletableFuture<Boolean> called = releaseCalled;
+        if (called != null) actions.add(() -> called.complete(true));
     }
 
     /**
@@ -222,7 +228,9 @@ final class Hold {
 
     /** Whether the client renews the lease on behalf of this hold at this time. */
     boolean renewsItself(long now) {
-        return storeLease.options.renewal() == LeaseOptions.Renewal.AUTOMATIC && !abandoned && !isPastMaximum(now);
+        return storeLease.options.renewal() == LeaseOptions.Renewal.AUTOMATIC
+                && !(acquirer.hasEnded() && abandoned)
+                && !isPastMaximum(now);
     }
 
     // ---- operations of the caller; each is one step of the resource
@@ -270,9 +278,9 @@ final class Hold {
     }
 
     /**
-     * Notices that the application's lease object has been garbage collected without a release. The store lease is not
-     * renewed for this hold any more, so that it expires. Called when a renewal is due, and when the hold is lost: nothing
-     * depends on it before.
+     * Notices that the application's lease object has been garbage-collected without a release. The acquiring thread may
+     * still be working, so renewal stops only once that thread has ended too. Called when a renewal is due, and when the
+     * hold is lost.
      */
     void checkAbandoned(List<Runnable> actions) {
         WeakReference<LeaseHandle> given = leaseObject;
@@ -286,19 +294,12 @@ final class Hold {
         LOG.log(
                 Level.WARNING,
                 "the lease of " + resource.subject()
-                        + " was never released, and nobody can release it any more: it is no"
-                        + " longer renewed and ends by itself; use try-with-resources");
+                        + " was garbage-collected without a release, so nobody can release it. Renewal continues until "
+                        + (acquirer == Acquirer.ASYNCHRONOUS ? "" : "thread \"" + acquirer.threadName + "\" ends or ")
+                        + "the client is closed. Use try-with-resources");
     }
 
-    /** Whether other readers of this client have the same store lease. */
-    boolean isShared() {
-        return resource.callUnderMutex(actions -> storeLease.holds().size() > 1);
-    }
-
-    /**
-     * Reserves the store lease for a conversion. Returns false if the hold is over, or its lease is shared, reserved, or is getting
-     * a new owner id.
-     */
+    /** Reserves the store lease for a conversion. Returns false if the hold is over, or its lease is shared or reserved. */
     boolean reserve() {
         return resource.callUnderMutex(actions -> {
             resource.loseExpired(actions);

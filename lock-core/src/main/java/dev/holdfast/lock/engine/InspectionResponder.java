@@ -94,7 +94,7 @@ final class InspectionResponder implements LocalClient, Occupancy {
                             storeLease.owner.number(),
                             hold.fencingToken,
                             since(hold.startedAt),
-                            new Caller(hold.threadId, hold.threadName),
+                            new Caller(hold.acquirer.threadId, hold.acquirer.threadName),
                             hold.trail.traceId()));
         });
         return held.stream();
@@ -114,7 +114,7 @@ final class InspectionResponder implements LocalClient, Occupancy {
                         request.mode.weight(),
                         request.startedAt,
                         since(request.startedAt),
-                        new Caller(request.threadId, request.threadName),
+                        new Caller(request.acquirer.threadId, request.acquirer.threadName),
                         request.trail.traceId()))
                 .forEach(wanted::add));
         return wanted.stream();

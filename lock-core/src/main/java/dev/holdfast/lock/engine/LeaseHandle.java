@@ -21,13 +21,12 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
 
 /**
  * The lease object that the application holds. The engine refers to the {@link Hold} behind it, never to this object: so
  * its garbage collection shows that nobody can release the lock any more.
  */
-public abstract class LeaseHandle implements Lease {
+public abstract class LeaseHandle implements Lease, EngineLease {
 
     final Hold hold;
 
@@ -108,8 +107,31 @@ public abstract class LeaseHandle implements Lease {
     }
 
     @Override
+    public ReleaseOutcome releaseAfter(Duration rest) {
+        hold.resource.runUnderMutex(actions -> hold.storeLease.keepAfterRelease(rest));
+        return release();
+    }
+
+    @Override
     public void close() {
         release();
+    }
+
+    @Override
+    public boolean hasEnded() {
+        return !hold.isHeld() || hold.storeLease.deadline().isOver(client().time.nanos());
+    }
+
+    @Override
+    public Optional<String> ownerDigest() {
+        if (!hold.storeLease.owner.isRetaining()) return Optional.empty();
+        try {
+            byte[] owner = hold.storeLease.owner.text().getBytes(StandardCharsets.UTF_8);
+            return Optional.of(
+                    HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(owner)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM has SHA-1", e);
+        }
     }
 
     private CompletableFuture<Void> renewUnless(Duration atLeast) {
@@ -145,7 +167,7 @@ public abstract class LeaseHandle implements Lease {
     }
 
     /** The lease of a lock, or of one side of a read/write lock. */
-    public static final class OfLock extends LeaseHandle implements LockLease, EngineLease {
+    public static final class OfLock extends LeaseHandle implements LockLease {
 
         OfLock(Hold hold) {
             super(hold);
@@ -157,60 +179,16 @@ public abstract class LeaseHandle implements Lease {
         }
 
         @Override
-        public ReleaseOutcome releaseAfter(Duration rest) {
-            hold.resource.runUnderMutex(actions -> hold.storeLease.keepAfterRelease(rest));
-            return release();
-        }
-
-        @Override
-        public void delayReleaseOnClose(CompletableFuture<?> stopped) {
-            hold.delayReleaseOnClose(stopped);
-        }
-
-        @Override
         public String toString() {
             return "LockLease['" + name() + "', token " + fencingToken() + (isHeld() ? ", held]" : ", over]");
-        }
-
-        @Override
-        public Optional<String> ownerDigest() {
-            if (!hold.storeLease.owner.isRetaining()) return Optional.empty();
-            return Optional.of(hold.storeLease.ownerIds().stream()
-                    .map(owner -> sha1(owner.text()))
-                    .collect(Collectors.joining(" ")));
-        }
-
-        private static String sha1(String text) {
-            try {
-                byte[] digest = MessageDigest.getInstance("SHA-1").digest(text.getBytes(StandardCharsets.UTF_8));
-                return HexFormat.of().formatHex(digest);
-            } catch (NoSuchAlgorithmException e) {
-                throw new IllegalStateException("every JVM has SHA-1", e);
-            }
         }
     }
 
     /** The lease of a plain lock. It is no {@link LockLease}, so that nobody can take a fencing token from it. */
-    static final class OfKey extends LeaseHandle implements EngineLease {
+    static final class OfKey extends LeaseHandle {
 
         OfKey(Hold hold) {
             super(hold);
-        }
-
-        @Override
-        public ReleaseOutcome releaseAfter(Duration rest) {
-            hold.resource.runUnderMutex(actions -> hold.storeLease.keepAfterRelease(rest));
-            return release();
-        }
-
-        @Override
-        public void delayReleaseOnClose(CompletableFuture<?> stopped) {
-            hold.delayReleaseOnClose(stopped);
-        }
-
-        @Override
-        public Optional<String> ownerDigest() {
-            return Optional.empty();
         }
 
         @Override

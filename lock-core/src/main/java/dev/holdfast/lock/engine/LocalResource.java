@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.StampedLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Failure cases: replies and messages carry the owner id they are for. One that arrives late, twice or out of order
  * names an owner that is no longer current, and changes nothing here. A lease that expired, was refused or was revoked
- * ends its holds, is released in the store in case it still exists there, and makes room for a new attempt.
+ * ends its holds and makes room for a new attempt. It may still exist in the store, where only its holders release it.
  */
 final class LocalResource {
 
@@ -163,35 +164,21 @@ final class LocalResource {
         });
     }
 
-    /** Ends a hold whose owner the store no longer knows. */
-    void loseRefused(Hold hold) {
-        runUnderMutex(actions -> lose(hold.storeLease, LossCause.REFUSED, actions));
+    /** Ends a hold whose lease the store has refused, or may have converted. */
+    void lose(Hold hold, LossCause cause) {
+        runUnderMutex(actions -> lose(hold.storeLease, cause, actions));
     }
 
-    /** Fails all waiting requests and revokes all holds. Completes when the store has answered the releases. */
-    CompletableFuture<?> close() {
-        return callUnderMutex(actions -> {
+    /** Fails all waiting requests, and revokes all holds without releasing them: see {@link Shutdown}. */
+    void close() {
+        runUnderMutex(actions -> {
             waiting.failAll(LockClient.closedException(), actions);
-            StoreLease idle = retained;
-            if (idle != null) return giveUpRetained(idle, actions);
-            return CompletableFuture.allOf(List.copyOf(storeLeases.all()).stream()
-                    .map(storeLease -> revokeOnClose(storeLease, actions))
-                    .toArray(CompletableFuture<?>[]::new));
+            if (retained != null) giveUpRetained(retained, actions);
+            for (StoreLease storeLease : List.copyOf(storeLeases.all())) {
+                storeLease.holds().forEach(client.shutdown::revoking);
+                lose(storeLease, LossCause.REVOKED, actions);
+            }
         });
-    }
-
-    /** The holders may still be working. So the lease is released only after they were notified; otherwise it expires. */
-    private CompletableFuture<?> revokeOnClose(StoreLease storeLease, List<Runnable> actions) {
-        CompletableFuture<?>[] notified =
-                storeLease.holds().stream().map(Hold::closing).toArray(CompletableFuture<?>[]::new);
-        storeLeases.remove(storeLease);
-        storeLease.end();
-        storeLease.lose(LossCause.REVOKED, actions);
-        CompletableFuture<ReleaseOutcome> released = new CompletableFuture<>();
-        actions.add(() -> CompletableFuture.allOf(notified)
-                .thenCompose(all -> RetryingRelease.release(client, name(), storeLease))
-                .thenAccept(released::complete));
-        return released;
     }
 
     // ---- messages of the store, and polls
@@ -257,24 +244,24 @@ final class LocalResource {
         });
     }
 
-    /**
-     * Asks the store about all that is held and waited for: messages may have been lost, and the server may be another one.
-     *
-     * @param newIds whether to replace the owner ids, which a copy of this process may have too
-     */
-    void resumed(boolean newIds) {
+    /** Asks the store about all that is held and waited for: notifications may have been lost, and the server may be another. */
+    void resumed() {
         runUnderMutex(actions -> {
             loseExpired(actions);
-            for (StoreLease storeLease : storeLeases.all()) storeLease.confirm(newIds, actions);
-            if (attempt != null) attempt.resumed(newIds, actions);
+            for (StoreLease storeLease : storeLeases.all()) storeLease.confirm(actions);
+            if (attempt != null) attempt.resumed(actions);
         });
     }
 
-    /** The store has given the lease another owner id. */
-    void replaceOwner(StoreLease storeLease, OwnerId next) {
-        storeLeases.remove(storeLease);
-        storeLease.owner = next;
-        storeLeases.add(storeLease);
+    /** Reports these leases as lost, and never releases them: a clone of this process may hold them too. */
+    void disown(Predicate<StoreLease> inherited) {
+        runUnderMutex(actions -> {
+            for (StoreLease storeLease :
+                    storeLeases.all().stream().filter(inherited).toList()) {
+                lose(storeLease, LossCause.EXPIRED, actions);
+                storeLease.disown();
+            }
+        });
     }
 
     // ---- states and transitions
@@ -373,17 +360,13 @@ final class LocalResource {
         }
     }
 
-    /**
-     * Releases this lease if it is retained. Completes when the store has answered, or after the client's patience.
-     */
-    CompletableFuture<?> giveUpRetained(StoreLease idle, List<Runnable> actions) {
-        if (retained != idle) return CompletableFuture.completedFuture(null);
+    /** Releases this lease if it is retained. */
+    void giveUpRetained(StoreLease idle, List<Runnable> actions) {
+        if (retained != idle) return;
         retained = null;
         storeLeases.remove(idle);
         idle.end();
-        CompletableFuture<ReleaseOutcome> released = new CompletableFuture<>();
-        actions.add(() -> RetryingRelease.release(client, name(), idle).thenAccept(released::complete));
-        return released;
+        actions.add(() -> RetryingRelease.release(client, name(), idle));
     }
 
     private void begin(StoreLease storeLease) {
@@ -404,16 +387,19 @@ final class LocalResource {
         long now = client.time.nanos();
         if (released.isHeld()) loseExpired(now, actions);
         LossCause cause = released.cause();
-        CompletableFuture<ReleaseOutcome> outcome = cause == null
-                ? passOnOrRelease(released, now, actions)
-                : CompletableFuture.completedFuture(outcomeOf(cause));
-        released.released = outcome;
+        CompletableFuture<ReleaseOutcome> outcome =
+                cause == null ? passOnOrRelease(released, now, actions) : releaseLost(released, cause, actions);
+        released.markReleased(outcome, actions);
         return outcome;
     }
 
-    /** The outcome of releasing a hold that was lost before. */
-    private static ReleaseOutcome outcomeOf(LossCause cause) {
-        return cause == LossCause.EXPIRED ? ReleaseOutcome.EXPIRED : ReleaseOutcome.LOST;
+    /** The store may still have a lost lease. Its last holder releases it there, and does not wait for the reply. */
+    private CompletableFuture<ReleaseOutcome> releaseLost(Hold released, LossCause cause, List<Runnable> actions) {
+        StoreLease lost = released.storeLease;
+        if (lost.holds().size() == 1) actions.add(() -> RetryingRelease.leave(client, name(), lost));
+        lost.remove(released);
+        return CompletableFuture.completedFuture(
+                cause == LossCause.EXPIRED ? ReleaseOutcome.EXPIRED : ReleaseOutcome.LOST);
     }
 
     /**
@@ -489,8 +475,6 @@ final class LocalResource {
         if (retained == lost) retained = null;
         lost.end();
         lost.lose(cause, actions);
-        // Holders are notified of the loss first: the release may make somebody else the holder.
-        actions.add(() -> RetryingRelease.leave(client, name(), lost));
         if (!waiting.isEmpty() && attempt == null) startAttempt(lost, false, actions);
     }
 
@@ -536,7 +520,7 @@ final class LocalResource {
     private void recover() {
         runUnderMutex(actions -> {
             loseExpired(actions);
-            for (StoreLease storeLease : storeLeases.all()) storeLease.confirm(false, actions);
+            for (StoreLease storeLease : storeLeases.all()) storeLease.confirm(actions);
             AcquireAttempt broken = attempt;
             if (broken != null) broken.abandon(actions);
             attempt = null;

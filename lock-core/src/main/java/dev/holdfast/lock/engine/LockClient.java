@@ -9,13 +9,13 @@ import dev.holdfast.lock.LockListener.Arrival;
 import dev.holdfast.lock.LockTracer;
 import dev.holdfast.lock.Occupancy;
 import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.internal.AskedAt;
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.Deadline;
 import dev.holdfast.lock.internal.EventQueue;
 import dev.holdfast.lock.internal.Futures;
-import dev.holdfast.lock.internal.Gaps;
 import dev.holdfast.lock.internal.LeaseHolder;
 import dev.holdfast.lock.internal.Listeners;
 import dev.holdfast.lock.internal.TimerQueue;
@@ -37,7 +37,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -50,8 +49,7 @@ import org.jspecify.annotations.Nullable;
  * One client of a {@link LeaseStore}: the table of the names in use, and what they share, such as the store, the clock,
  * the timers and the queues for renewals and releases.
  *
- * <p>States: open, then closed. {@link #close} fails the waiting callers and revokes what is held; it blocks until the
- * store has answered, for the client's patience at most.
+ * <p>States: open, then closed. {@link #close} fails the waiting callers and revokes what is held.
  *
  * <p>Invariant: the table has one {@link LocalResource} for each name that is held or waited for here, and none for an
  * idle name. A resource that retires removes itself. A thread that still finds a retired resource looks the name up
@@ -99,9 +97,7 @@ public final class LockClient implements GrantListener, LeaseHolder {
     /** Losses for their holders. They wait for no listener. */
     final EventQueue lossNotifications;
 
-    /** The releases under way that bypass {@link #releases}. */
-    final AtomicInteger releasesUnderWay = new AtomicInteger();
-
+    final Shutdown shutdown;
     final Duration patience;
     final Duration tokenMemory;
     final ClaimLength claims;
@@ -124,6 +120,9 @@ public final class LockClient implements GrantListener, LeaseHolder {
     /** When the last attempt began, to a second. */
     private volatile long lastAttempt;
 
+    private volatile AskedAt lastHeartbeat;
+    private volatile long reconnectedAt;
+
     private final ConcurrentHashMap<Subject, LocalResource> resources = new ConcurrentHashMap<>();
     private final Subscription subscription;
 
@@ -145,7 +144,7 @@ public final class LockClient implements GrantListener, LeaseHolder {
      * @param application may be empty
      * @param clientId null for a random one
      * @param random draws the numbers that a copy of this process must not share
-     * @param isPlain whether the store is a view for {@linkplain LeaseStore#plainKeys() plain locks}
+     * @param parent if the store is a view for {@linkplain LeaseStore#plainKeys() plain locks}, the client that opens this one
      */
     public LockClient(
             LeaseStore store,
@@ -158,9 +157,10 @@ public final class LockClient implements GrantListener, LeaseHolder {
             String application,
             @Nullable String clientId,
             LongSupplier random,
-            boolean isPlain) {
+            @Nullable LockClient parent) {
         this.store = store;
-        this.isPlain = isPlain;
+        isPlain = parent != null;
+        shutdown = parent == null ? new Shutdown() : parent.shutdown;
         openPlain = () -> new LockClient(
                 store.plainKeys(),
                 listener,
@@ -172,7 +172,7 @@ public final class LockClient implements GrantListener, LeaseHolder {
                 application,
                 clientId,
                 random,
-                true);
+                this);
         this.listeners = listener == null ? null : new Listeners<>(LockListener.class, List.of(listener));
         this.tracer = tracer;
         this.patience = patience;
@@ -184,7 +184,8 @@ public final class LockClient implements GrantListener, LeaseHolder {
         this.time = time;
         this.random = random;
         id = clientId == null ? randomId() : clientId;
-        lastAttempt = time.nanos();
+        lastHeartbeat = AskedAt.now(time);
+        lastAttempt = reconnectedAt = time.nanos();
         claims = new ClaimLength(time.nanos());
         sharedNames = new SharedNames(time);
         renewals = new RenewalBatcher(store);
@@ -214,7 +215,10 @@ public final class LockClient implements GrantListener, LeaseHolder {
             openingPlain.unlock();
         }
         // Either close() finds it, or this check sees that the client is closed.
-        if (closed) known.close();
+        if (closed) {
+            known.revokeAll();
+            known.stop();
+        }
         return known;
     }
 
@@ -253,13 +257,13 @@ public final class LockClient implements GrantListener, LeaseHolder {
             throw e;
         }
         // A close between the check above and this line has not seen the request.
-        if (closed) closeResources();
+        if (closed) revokeAll();
     }
 
     /** Hands the request a grant that the store made directly, without the queue of the resource. */
     void adopt(AcquireRequest request, OwnerId owner, long grant, Deadline deadline, Arrival arrival) {
         while (!resource(request.subject).adopt(request, owner, grant, deadline, arrival)) Thread.onSpinWait();
-        if (closed) closeResources();
+        if (closed) revokeAll();
     }
 
     private LocalResource resource(Subject subject) {
@@ -423,10 +427,30 @@ public final class LockClient implements GrantListener, LeaseHolder {
     public void resumed() {
         releases.resumed();
         reseedOwners();
-        boolean newIds = store.replacesOwners() && Gaps.mayBeCopy();
-        resources.values().forEach(resource -> resource.resumed(newIds));
+        resources.values().forEach(LocalResource::resumed);
         renewals.send();
         withPlain(LockClient::resumed);
+    }
+
+    @Override
+    public void heartbeat() {
+        lastHeartbeat = AskedAt.now(time);
+    }
+
+    @Override
+    public void reconnected() {
+        reconnectedAt = time.nanos();
+        disown(lease -> lease.deadline().wasSuspended(time, lastHeartbeat));
+    }
+
+    @Override
+    public void suspendedBeforeReconnect() {
+        disown(lease -> lease.beganBefore(reconnectedAt));
+    }
+
+    private void disown(Predicate<StoreLease> inherited) {
+        resources.values().forEach(resource -> resource.disown(inherited));
+        withPlain(second -> second.disown(inherited));
     }
 
     /** The resource that a message to this owner is for. */
@@ -495,16 +519,28 @@ public final class LockClient implements GrantListener, LeaseHolder {
     // ---- closing
 
     /**
-     * Fails all waiting callers, notifies all holders of their loss, and then releases their leases. Blocks until the store
-     * has answered, for the client's patience at most.
+     * Fails all waiting callers and revokes all holds. Blocks for the grace period of {@link Shutdown}, and then until the
+     * store has answered the releases, for the client's patience at most.
      */
     public void close() {
+        shutdown.begin();
+        revokeAll();
+        withPlain(LockClient::revokeAll);
+        shutdown.awaitHolders(patience);
+        LockClient second = plain;
+        CompletableFuture<?> drained = releases.whenDrained();
+        Blocking.atMost(
+                patience, second == null ? drained : CompletableFuture.allOf(drained, second.releases.whenDrained()));
+        withPlain(LockClient::stop);
+        stop();
+    }
+
+    private void revokeAll() {
         closed = true;
-        CompletableFuture<?> left = closeResources();
-        TimerQueue.Timer patienceTimer = timers.at(time.nanos() + patience.toNanos(), () -> left.complete(null));
-        withPlain(LockClient::close);
-        Blocking.join(left.handle((done, failure) -> done));
-        timers.cancel(patienceTimer);
+        resources.values().forEach(LocalResource::close);
+    }
+
+    private void stop() {
         subscription.close();
         lossLog.flush();
         lossEvents.flush(FLUSH_TIMEOUT);
@@ -518,10 +554,5 @@ public final class LockClient implements GrantListener, LeaseHolder {
 
     static IllegalStateException closedException() {
         return new IllegalStateException("this client is closed");
-    }
-
-    private CompletableFuture<Void> closeResources() {
-        return CompletableFuture.allOf(
-                resources.values().stream().map(LocalResource::close).toArray(CompletableFuture<?>[]::new));
     }
 }

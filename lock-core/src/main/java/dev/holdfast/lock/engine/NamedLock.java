@@ -4,6 +4,7 @@ import dev.holdfast.lock.DistributedLock;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.internal.EngineLease;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Mode;
 import java.time.Duration;
@@ -96,7 +97,9 @@ public final class NamedLock implements DistributedLock {
     @Override
     public Optional<LockLease> currentLease() {
         ReentrantHold mine = holds.get(subject);
-        return mine != null && mine.isPresent() && mine.lease.isHeld() ? Optional.of(mine.lease) : Optional.empty();
+        return mine != null && mine.isPresent() && !EngineLease.hasEnded(mine.lease)
+                ? Optional.of(mine.lease)
+                : Optional.empty();
     }
 
     @Override

@@ -1,6 +1,8 @@
 package dev.holdfast.lock.engine;
 
+import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LockLease;
+import dev.holdfast.lock.internal.EngineLease;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,20 +56,28 @@ final class ReentrantHold {
         return count == 0 && lost == null;
     }
 
-    /**
-     * Whether the thread may rely on the present hold. If not, that hold becomes a lost one, and the thread may lock
-     * again.
-     */
+    /** Whether the present hold goes on. If not, it becomes a lost one, and the thread may lock again. No I/O. */
     boolean isHeld() {
-        if (count == 0 || lease.isHeld()) return count > 0;
-        // After a suspend, the client may doubt a lease that the store still has. Without this release the thread
-        // would wait for itself.
-        lease.release();
+        if (count == 0 || !EngineLease.hasEnded(lease)) return count > 0;
         Lost outside = lost;
         if (outside != null && outside.frames == count && outside.framesLeft == count) outside.holds++;
         else lost = new Lost(count, outside);
         count = 0;
         return false;
+    }
+
+    /**
+     * As {@link #isHeld()}, but asks the store about a lease in doubt: the machine may have been suspended, or only its wall
+     * clock stepped. Throws as {@link LockLease#renew()} does if the store fails, and the hold goes on.
+     */
+    boolean isCertain() {
+        if (!isHeld()) return false;
+        try {
+            if (!lease.isHeld()) lease.renew();
+            return true;
+        } catch (LeaseLostException e) {
+            return isHeld();
+        }
     }
 
     /** Ends one frame while there is no present hold. Returns whether it was the outermost frame of its hold. */

@@ -51,7 +51,7 @@ public final class ReentrantHolds {
     @Nullable
     ReentrantHold held(Subject subject) {
         ReentrantHold mine = get(subject);
-        return mine != null && mine.isHeld() ? mine : null;
+        return mine != null && mine.isCertain() ? mine : null;
     }
 
     /** Whether this thread may have locked a name of which nothing is recorded any more. */

@@ -11,16 +11,16 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The releases that no caller has just asked for: those of lost leases, and retries of failed releases. And those of callers
+ * The releases that no caller waits for: those of lost leases, and retries of failed releases. And those of callers
  * that release hundreds of names at once.
  *
- * <p>A client that was cut off loses thousands of leases at once, and all of them have to be released when the store is
- * back. Commands that still matter to a holder must not wait behind them. So these releases are sent after the timers of
- * one moment have fired, behind the renewals; in batches, one batch at a time.
+ * <p>After an outage there may be thousands, and commands that still matter to a holder must not wait behind them. So they
+ * are sent in batches, one batch at a time.
  *
  * <p>States: idle; a batch in flight; paused, after a batch without any answer. While paused, nothing is sent until the
  * retry timer fires or the connection is reported to be back.
@@ -34,6 +34,9 @@ final class ReleaseQueue {
 
     private static final int MAX_BATCH = 100;
 
+    /** How many releases may be in flight as commands of their own. Other callers must not wait behind thousands. */
+    private static final int MAX_ALONE = 100;
+
     /**
      * The longest pause bounds how late a name becomes free after an outage, if nobody reports that the connection is
      * back.
@@ -43,6 +46,11 @@ final class ReleaseQueue {
     private final LockClient client;
     private final ReentrantLock mutex = new ReentrantLock();
     private final Deque<RetryingRelease> waiting = new ArrayDeque<>();
+
+    private final AtomicInteger aloneInFlight = new AtomicInteger();
+
+    /** Set when the client closes. */
+    private volatile @Nullable CompletableFuture<Boolean> drained;
 
     private boolean batchInFlight;
 
@@ -59,7 +67,41 @@ final class ReleaseQueue {
         this.client = client;
     }
 
-    /** Adds a release, to be sent as soon as nothing more important is due. */
+    /** Sends a release at once, ahead of the queue. Returns false, and sends nothing, if too many are in flight. */
+    boolean sendAlone(RetryingRelease release) {
+        if (aloneInFlight.get() >= MAX_ALONE) return false;
+        aloneInFlight.incrementAndGet();
+        release.ask().whenComplete((wasHolder, failure) -> {
+            try {
+                release.answered(wasHolder, failure);
+            } finally {
+                aloneInFlight.decrementAndGet();
+                signalIfDrained();
+            }
+        });
+        return true;
+    }
+
+    /** Completes when no release is queued or in flight. */
+    CompletableFuture<?> whenDrained() {
+        CompletableFuture<Boolean> future = new CompletableFuture<>();
+        drained = future;
+        signalIfDrained();
+        return future;
+    }
+
+    private void signalIfDrained() {
+        CompletableFuture<Boolean> future = drained;
+        if (future == null) return;
+        mutex.lock();
+        try {
+            if (aloneInFlight.get() == 0 && !batchInFlight && waiting.isEmpty()) future.complete(true);
+        } finally {
+            mutex.unlock();
+        }
+    }
+
+    /** Adds a release to the next batch. */
     void add(RetryingRelease release) {
         mutex.lock();
         try {
@@ -67,7 +109,7 @@ final class ReleaseQueue {
         } finally {
             mutex.unlock();
         }
-        if (!client.timers.isFiring()) send();
+        send();
     }
 
     /** Adds a release that failed, to be retried after a pause. */
@@ -111,6 +153,7 @@ final class ReleaseQueue {
             ended(answered.get());
             batch = next();
         }
+        signalIfDrained();
     }
 
     private List<RetryingRelease> next() {

@@ -7,9 +7,6 @@ import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.spi.OwnerId;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.Iterator;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -33,19 +30,9 @@ final class RetryingRelease {
     private static final long BETWEEN_REPEATS = Duration.ofSeconds(1).toNanos();
     private static final int REPEATS = 2;
 
-    /**
-     * How many releases a client sends at a time as commands of their own. Further ones go through the {@link ReleaseQueue}:
-     * the commands of other callers would wait behind thousands.
-     */
-    private static final int MOST_UNDER_WAY = 100;
-
     private final LockClient client;
     private final String name;
-    private volatile OwnerId owner;
-
-    /** The ids to try if the store does not know {@link #owner}: see {@link OwnerIds}. */
-    private Iterator<OwnerId> otherIds = Collections.emptyIterator();
-
+    private final OwnerId owner;
     private volatile long startedAt;
 
     /** After this time the owner has expired in the store, whatever became of it. */
@@ -105,14 +92,7 @@ final class RetryingRelease {
     static void leave(LockClient client, String name, StoreLease over) {
         Duration lease = StoreLease.longest(over.options);
         client.releases.add(
-                new RetryingRelease(client, name, over.owner, lease, null, over.keptUntil(), 0, client.time.nanos())
-                        .underAnyIdOf(over));
-    }
-
-    private RetryingRelease underAnyIdOf(StoreLease over) {
-        List<OwnerId> ids = over.ownerIds();
-        if (ids.size() > 1) otherIds = ids.iterator();
-        return this;
+                new RetryingRelease(client, name, over.owner, lease, null, over.keptUntil(), 0, client.time.nanos()));
     }
 
     /**
@@ -150,18 +130,11 @@ final class RetryingRelease {
             LockClient client, String name, StoreLease storeLease, Duration lease, int repeats, long startedAt) {
         long keptUntil = storeLease.keptUntil();
         return new RetryingRelease(client, name, storeLease.owner, lease, storeLease, keptUntil, repeats, startedAt)
-                .underAnyIdOf(storeLease)
                 .send();
     }
 
     private CompletableFuture<ReleaseOutcome> send() {
-        if (client.releasesUnderWay.incrementAndGet() <= MOST_UNDER_WAY) {
-            ask().whenComplete((wasHolder, failure) -> {
-                client.releasesUnderWay.decrementAndGet();
-                answered(wasHolder, failure);
-            });
-        } else {
-            client.releasesUnderWay.decrementAndGet();
+        if (!client.releases.sendAlone(this)) {
             awaitPatience();
             client.releases.add(this);
         }
@@ -211,12 +184,6 @@ final class RetryingRelease {
             if (isOver()) return;
             awaitPatience();
             client.releases.addFailed(this);
-            return;
-        }
-        if (Boolean.FALSE.equals(wasHolder) && otherIds.hasNext()) {
-            owner = otherIds.next();
-            awaitPatience();
-            client.releases.add(this);
             return;
         }
         client.timers.cancel(patienceTimer);

@@ -30,18 +30,17 @@ import org.jspecify.annotations.Nullable;
  *     hand-over. It ends when the retention is over, or as soon as another client wants the name.
  *   <li><b>Reserved</b>: a {@link Conversion} is in progress. The lease is neither shared nor handed over, and a refused
  *     renewal does not end it.
- *   <li><b>Ended</b>: released, expired, refused or revoked.
+ *   <li><b>Lost</b>: expired, refused or revoked, and no longer renewed. Its holders may still be working, so it is released
+ *     in the store only when the last of them has released it.
+ *   <li><b>Released</b>.
  * </ul>
  *
  * <p>Invariant: all holds of a lease have the same options and the same grant. Each hand-over increments the hand-over
  * number. Grant and hand-over number together are the fencing token.
  *
  * <p>Failure cases: a renewal without an answer proves nothing. Another renewal follows after a tenth of the lease, and
- * so on until the deadline, which decides. A renewal that the store refuses under all {@link OwnerIds} ends the lease at once.
- *
- * <p>After a gap in the store's messages the connections are new ones. Then the client may have come to a server that does not
- * know the lease, or the process may be one of several that were copied from one, all with the same owner id. So the
- * lease is renewed at once, under an id that no copy has: the store accepts one of them, and refuses the others.
+ * so on until the deadline, which decides. A renewal that the store refuses ends the lease at once. After a reconnect the
+ * server may be one that does not know the lease, so the lease is revalidated at once.
  *
  * <p>Used under the resource's mutex. Any thread may read the deadline and the owner.
  */
@@ -78,12 +77,7 @@ final class StoreLease implements Runnable {
      */
     private static final int NEIGHBOURS = 100;
 
-    /** The id that the store has, unless a replacement is in flight or a failover has undone one. */
-    volatile OwnerId owner;
-
-    /** Null if the store can have the lease under {@link #owner} only, as it nearly always does. */
-    private volatile @Nullable OwnerIds ids;
-
+    final OwnerId owner;
     final LeaseOptions options;
 
     private final LocalResource resource;
@@ -197,22 +191,6 @@ final class StoreLease implements Runnable {
         schedule(requested - startedAt < 0 ? requested : startedAt);
     }
 
-    /** All ids under which the store may have this lease, oldest first. */
-    List<OwnerId> ownerIds() {
-        OwnerIds several = ids;
-        return several == null ? List.of(owner) : several.all();
-    }
-
-    /** The id that the lease has when the store has accepted the next renewal. */
-    private OwnerId newestOwner() {
-        OwnerIds several = ids;
-        return several == null ? owner : several.newest();
-    }
-
-    private boolean isChangingOwner() {
-        return !newestOwner().equals(owner);
-    }
-
     void end() {
         ended = true;
         client.timers.cancel(timer);
@@ -225,7 +203,15 @@ final class StoreLease implements Runnable {
             hold.checkAbandoned(actions);
             hold.lose(cause, client, actions);
         }
+    }
+
+    /** After this the release of a lost hold sends nothing: a clone of this process may hold the lease under the same id. */
+    void disown() {
         holds = List.of();
+    }
+
+    boolean beganBefore(long time) {
+        return startedAt - time < 0;
     }
 
     /**
@@ -305,7 +291,7 @@ final class StoreLease implements Runnable {
 
     /** Whether the store can exchange the lease for a place in the queue when it ends. */
     boolean mayYield() {
-        return owner.mode().kind().isExclusive() && !reserved && ids == null && isFreeAfterRelease();
+        return owner.mode().kind().isExclusive() && !reserved && isFreeAfterRelease();
     }
 
     /**
@@ -351,7 +337,7 @@ final class StoreLease implements Runnable {
     }
 
     boolean reserve() {
-        if (reserved || isChangingOwner() || holds.size() > 1) return false;
+        if (reserved || holds.size() > 1) return false;
         reserved = true;
         return true;
     }
@@ -392,7 +378,7 @@ final class StoreLease implements Runnable {
     }
 
     /**
-     * One renewal, which takes several requests if the lease may have several owner ids.
+     * One renewal.
      *
      * @param due when it was due
      * @param settle receives the failure, or null, when the renewal is over, for a caller that has asked for it
@@ -403,20 +389,15 @@ final class StoreLease implements Runnable {
     /** Renews the lease for the caller of this hold, and completes {@code done} with the outcome. */
     void renew(Hold hold, CompletableFuture<Void> done, List<Runnable> actions) {
         long now = client.time.nanos();
-        send(new Renewing(now, lease(now), (failure, after) -> settle(hold, failure, done, after)), null, actions);
+        send(new Renewing(now, lease(now), (failure, after) -> settle(hold, failure, done, after)), actions);
         actions.add(client.renewals::send);
     }
 
-    /**
-     * Asks the store whether it still has the lease, if wanted under an id that no copy of this process has. A lease with manual
-     * renewal does not become longer by that.
-     */
-    void confirm(boolean newId, List<Runnable> actions) {
+    /** Asks the store whether it still has the lease. That does not extend a lease with manual renewal. */
+    void confirm(List<Runnable> actions) {
         // A conversion asks anyway.
         if (reserved) return;
         inDoubt = true;
-        OwnerIds known = ids;
-        if (newId) ids = (known == null ? OwnerIds.of(owner) : known).with(client.successorOf(owner));
         revalidate(client.time.nanos(), actions);
     }
 
@@ -424,42 +405,23 @@ final class StoreLease implements Runnable {
         long now = client.time.nanos();
         Duration lease =
                 renewsItself(now) ? lease(now) : Duration.ofMillis(deadline().remaining(client.time, now) / 1_000_000);
-        if (!lease.isZero()) send(new Renewing(due, lease, null), null, actions);
+        if (!lease.isZero()) send(new Renewing(due, lease, null), actions);
         else setTimer(end, 0);
     }
 
-    /**
-     * Adds a request to the next batch of renewals, and sets the timer that repeats it if no reply arrives soon.
-     *
-     * @param scanned the id that a scan has come to; null for the first request, which tries the usual one
-     */
-    private void send(Renewing renewing, @Nullable OwnerId scanned, List<Runnable> actions) {
+    /** Adds a request to the next batch of renewals, and sets the timer that repeats it if no reply arrives soon. */
+    private void send(Renewing renewing, List<Runnable> actions) {
         AskedAt sent = AskedAt.now(client.time);
-        LeaseStore.Renewal request = new LeaseStore.Renewal(
-                resource.name(), scanned == null ? owner : scanned, renewing.lease, newestOwner());
+        LeaseStore.Renewal request = new LeaseStore.Renewal(resource.name(), owner, renewing.lease);
         setRenewalTimer(sent.nanos() + options.duration().toNanos() / 10);
         actions.add(() -> client.renewals.add(
                 request,
                 (held, failure) -> resource.runUnderMutex(after -> {
                     resource.loseExpired(after);
-                    if (!ended && Boolean.FALSE.equals(held) && scanOn(renewing, request, scanned != null, after))
-                        return;
-                    if (!ended) renewed(sent, request, renewing.due, held, failure, after);
+                    if (!ended) renewed(sent, renewing, held, failure, after);
                     if (renewing.settle != null)
                         renewing.settle.accept(Boolean.FALSE.equals(held) ? refusal() : failure, after);
                 })));
-    }
-
-    /** Tries the next id after a refusal. Returns false if there is none. */
-    private boolean scanOn(Renewing renewing, LeaseStore.Renewal refused, boolean scanning, List<Runnable> actions) {
-        if (ids == null && refused.owner().equals(owner)) return false;
-        List<OwnerId> all = ownerIds();
-        // An id that has been dropped since is older than all others.
-        int next = scanning ? all.indexOf(refused.owner()) + 1 : 0;
-        if (next == all.size()) return false;
-        send(renewing, all.get(next), actions);
-        actions.add(client.renewals::send);
-        return true;
     }
 
     /** For a hold that outlives a refused renewal, because it is being converted. */
@@ -469,8 +431,7 @@ final class StoreLease implements Runnable {
 
     private void renewed(
             AskedAt sent,
-            LeaseStore.Renewal request,
-            long due,
+            Renewing renewing,
             @Nullable Boolean held,
             @Nullable Throwable failure,
             List<Runnable> actions) {
@@ -480,22 +441,14 @@ final class StoreLease implements Runnable {
             Throwable cause = Futures.cause(failure);
             actions.add(() -> client.tellLater(listener -> listener.renewalFailed(resource.subject(), cause)));
         } else if (Boolean.TRUE.equals(held)) {
-            if (client.isHeard()) tellRenewed(sent.nanos() - due, actions);
-            confirmOwner(request.next());
-            Deadline later = sent.plus(request.lease());
+            if (client.isHeard()) tellRenewed(sent.nanos() - renewing.due, actions);
+            Deadline later = sent.plus(renewing.lease);
             if (later.isAfter(deadline())) setDeadline(later);
-            inDoubt = isChangingOwner();
-            if (!inDoubt) schedule(sent.nanos());
+            inDoubt = false;
+            schedule(sent.nanos());
         } else if (!reserved) {
             resource.lose(this, LossCause.REFUSED, actions);
         }
-    }
-
-    private void confirmOwner(OwnerId holder) {
-        OwnerIds several = ids;
-        if (several == null) return;
-        if (holder.equals(several.newest())) resource.replaceOwner(this, holder);
-        ids = several.confirmed(holder, client.time.nanos(), longest(options).toNanos());
     }
 
     /** Reports the renewal before the deadline is extended: the remaining time shows how close it was. */

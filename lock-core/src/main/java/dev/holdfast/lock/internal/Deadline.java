@@ -38,6 +38,16 @@ public record Deadline(long nanos, long lead, long slack) {
         return Math.max(0, nanos - now - AskedAt.suspended(time, now, lead, slack));
     }
 
+    /**
+     * {@return whether the wall clock has run for seconds while the monotonic clock has not} That counts from the request, or
+     * from {@code heartbeat} if that is later.
+     */
+    public boolean wasSuspended(TimeSource time, AskedAt heartbeat) {
+        // The wall clock is read first, so that a GC pause between the two readings does not count.
+        long leadNow = time.wallMillis() * 1_000_000 - time.nanos();
+        return Math.min(leadNow - lead, leadNow - heartbeat.lead()) > Math.max(slack, LeaseHolder.SUSPENSION.toNanos());
+    }
+
     /** {@return the certain part of a lease that was renewed just now} */
     public static Duration certain(Duration lease) {
         return Duration.ofNanos(certain(lease.toNanos()));

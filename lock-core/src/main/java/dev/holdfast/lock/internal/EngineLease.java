@@ -1,11 +1,11 @@
 package dev.holdfast.lock.internal;
 
+import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.ReleaseOutcome;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
-/** What other modules of this library can do with the lease of a lock, beyond what applications can. */
+/** What other modules of this library can do with a lease, beyond what applications can. */
 public interface EngineLease {
 
     /**
@@ -17,15 +17,20 @@ public interface EngineLease {
     ReleaseOutcome releaseAfter(Duration rest);
 
     /**
-     * The SHA-1 of each owner id that the store may have, in lower-case hexadecimal digits and separated by spaces. Present for
+     * The SHA-1 of the owner id, in lower-case hexadecimal digits. Present for
      * leases that may be retained: they use the numbers of several grants, so that the store's last number is not always that
      * of their own. The id itself is a secret, because whoever knows it can release the lock.
      */
     Optional<String> ownerDigest();
 
     /**
-     * If the client is closed while this lease is held, it releases the lease only after this stage has completed. For a
-     * holder whose work stops on another thread than that of {@code whenLost()}.
+     * Whether the lease was released or lost. Unlike {@code !isHeld()} this is false for a lease in doubt, as after a step of
+     * the wall clock: that lease is still renewed, and its holder still has to release it.
      */
-    void delayReleaseOnClose(CompletableFuture<?> stopped);
+    boolean hasEnded();
+
+    /** {@return {@link #hasEnded()} for a lease of this library, and {@code !isHeld()} for any other} */
+    static boolean hasEnded(Lease lease) {
+        return lease instanceof EngineLease own ? own.hasEnded() : !lease.isHeld();
+    }
 }

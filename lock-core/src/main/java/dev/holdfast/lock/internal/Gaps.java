@@ -11,8 +11,6 @@ public final class Gaps {
 
     private static final AtomicLong COUNT = new AtomicLong();
 
-    private static final ThreadLocal<Boolean> SAME_PROCESS = new ThreadLocal<>();
-
     private Gaps() {}
 
     /** Called before the first command after a gap is answered. */
@@ -23,23 +21,5 @@ public final class Gaps {
     /** {@return how many gaps there were} */
     public static long count() {
         return COUNT.get();
-    }
-
-    /**
-     * Runs the callbacks of a restored subscription although there was no gap, as after an eviction. Their listeners revalidate
-     * what they hold, and need no new owner ids for that. A listener that is called on another thread assumes a gap.
-     */
-    public static void runWithoutGap(Runnable resumed) {
-        SAME_PROCESS.set(true);
-        try {
-            resumed.run();
-        } finally {
-            SAME_PROCESS.remove();
-        }
-    }
-
-    /** {@return whether a callback of a restored subscription has to assume that this process was copied} */
-    public static boolean mayBeCopy() {
-        return SAME_PROCESS.get() == null;
     }
 }

@@ -1,13 +1,14 @@
 package dev.holdfast.lock.internal;
 
+import java.time.Duration;
 import java.util.function.Predicate;
 
 /**
  * A subscriber that can say whether it holds leases. A transport runs the checks that protect leases only while a subscriber
  * holds one.
  *
- * <p>The listeners of a subscription implement this interface besides their own. A wrapper that hides it costs commands, but
- * no safety: an unknown subscriber counts as holding every name.
+ * <p>The listeners of a subscription implement this interface besides their own. If a wrapper hides it, the subscriber counts
+ * as holding every name, and clones of its process are not detected.
  */
 @FunctionalInterface
 public interface LeaseHolder {
@@ -15,8 +16,23 @@ public interface LeaseHolder {
     /** A subscriber that never holds a lease. */
     LeaseHolder NONE = names -> false;
 
+    /** A clock that runs this much longer than the monotonic clock shows a suspension, not an adjustment. */
+    Duration SUSPENSION = Duration.ofSeconds(2);
+
     /** {@return whether a lease is held on a name that matches} Does not block. */
     boolean holds(Predicate<String> names);
+
+    /** A heartbeat was answered, so whatever happened to the clocks until now came without a reconnect. Does not block. */
+    default void heartbeat() {}
+
+    /**
+     * A command connection was reopened, and no reply has arrived on it yet. Together with a suspension, that is how a clone
+     * of a process starts. Does not block.
+     */
+    default void reconnected() {}
+
+    /** The server's clock shows that a suspension came with the last reconnect. Does not block. */
+    default void suspendedBeforeReconnect() {}
 
     /** {@return what a listener of a subscription holds} */
     static LeaseHolder of(Object listener) {
@@ -35,6 +51,21 @@ public interface LeaseHolder {
             @Override
             public boolean holds(Predicate<String> names) {
                 return holder.holds(names);
+            }
+
+            @Override
+            public void heartbeat() {
+                holder.heartbeat();
+            }
+
+            @Override
+            public void reconnected() {
+                holder.reconnected();
+            }
+
+            @Override
+            public void suspendedBeforeReconnect() {
+                holder.suspendedBeforeReconnect();
             }
         }
         return new Resumed(this, callback);

@@ -86,9 +86,6 @@ public final class TimerQueue {
     /** Whether due timers are being run. The task is scheduled anew when that is over. */
     private boolean firing;
 
-    /** The thread that runs the due timers at this moment. */
-    private volatile @Nullable Thread firingThread;
-
     private final Runnable fire = this::fire;
     private long failures;
 
@@ -161,11 +158,6 @@ public final class TimerQueue {
         } finally {
             mutex.unlock();
         }
-    }
-
-    /** Whether this thread is running due timers, so that {@code afterFiring} is still to come. */
-    public boolean isFiring() {
-        return firingThread == Thread.currentThread();
     }
 
     /** Cancels the scheduled task if no timer is set. */
@@ -248,7 +240,6 @@ public final class TimerQueue {
         } finally {
             mutex.unlock();
         }
-        firingThread = Thread.currentThread();
         boolean complete = false;
         try {
             complete = runDue();
@@ -256,7 +247,6 @@ public final class TimerQueue {
             // Whatever did not run is still set.
             tell(e);
         }
-        firingThread = null;
         complete &= run(afterFiring);
         armNext(complete);
     }

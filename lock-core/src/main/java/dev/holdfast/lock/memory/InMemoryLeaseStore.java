@@ -117,23 +117,6 @@ public final class InMemoryLeaseStore implements LeaseStore {
     }
 
     @Override
-    public List<CompletionStage<Boolean>> renewAll(List<Renewal> renewals) {
-        return renewals.stream().map(this::renew).toList();
-    }
-
-    private CompletionStage<Boolean> renew(Renewal renewal) {
-        return atomically(renewal.name(), renewal.owner().mode().kind(), transaction -> {
-            if (renewal.replacesOwner()) transaction.replace(renewal.owner(), renewal.next());
-            return transaction.renew(renewal.next(), renewal.lease());
-        });
-    }
-
-    @Override
-    public boolean replacesOwners() {
-        return true;
-    }
-
-    @Override
     public CompletionStage<Boolean> leave(String name, OwnerId owner) {
         return atomically(name, owner.mode().kind(), transaction -> transaction.leave(owner));
     }

@@ -209,12 +209,6 @@ final class NameRecord {
         lastGrant = number;
     }
 
-    void replace(OwnerId owner, OwnerId next) {
-        HolderLease held = leaseOf(owner);
-        holders.remove(owner);
-        holders.put(next, held);
-    }
-
     void free(OwnerId owner) {
         if (holders.remove(owner) != null) used -= owner.mode().weight();
     }

@@ -91,11 +91,6 @@ final class NameTransaction {
         return true;
     }
 
-    /** Gives the hold of the owner another id, if it holds the name. */
-    void replace(OwnerId owner, OwnerId next) {
-        if (entry.isHeldBy(owner)) entry.replace(owner, next);
-    }
-
     boolean raise(OwnerId owner, long grant) {
         if (!entry.isHeldBy(owner)) return false;
         store.raise(grant);

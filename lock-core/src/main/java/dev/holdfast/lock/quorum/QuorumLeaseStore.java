@@ -272,6 +272,17 @@ public final class QuorumLeaseStore implements LeaseStore {
         }
 
         @Override
+        public void heartbeat() {
+            LeaseHolder.of(listener).heartbeat();
+        }
+
+        /** Only the wall clock can show a suspension here: one member's clock must not end a lease. */
+        @Override
+        public void reconnected() {
+            LeaseHolder.of(listener).reconnected();
+        }
+
+        @Override
         public void granted(String name, OwnerId voteId, long grant) {
             QuorumLease quorumLease = leases.get(QuorumMembers.ownerOf(voteId));
             if (quorumLease == null || !quorumLease.turnReported(member, voteId, grant))

@@ -76,13 +76,13 @@ public interface LeaseStore extends AutoCloseable {
     CompletionStage<Boolean> renew(String name, OwnerId owner, Duration lease);
 
     /**
-     * The arguments of one {@link #renew}, and the id that the hold has from then on.
+     * The arguments of one {@link #renew}.
      *
      * @param name the name that is held
      * @param owner the holder
      * @param lease how long the lease then lasts
      * @param next the holder's new id, for a store that {@linkplain #replacesOwners() replaces} ids; else {@code owner}.
-     *     The owner counts as the holder under either id, until the store has replaced the first by the second
+     *     This library always passes {@code owner}
      * @param repeats a hint that the store has renewed the hold within the last five minutes, and by no shorter lease. This
      *     library neither sets nor uses it
      */
@@ -118,8 +118,8 @@ public interface LeaseStore extends AutoCloseable {
     }
 
     /**
-     * Whether {@link #renewAll} can give a hold another owner id. Of several processes that were copied from one, and have
-     * the same ids, only one then goes on as the holder. No I/O.
+     * Whether {@link #renewAll} can give a hold another owner id. This library never asks for that, and none of its stores
+     * can: a lease keeps its owner id. No I/O.
      *
      * @return false unless overridden
      */

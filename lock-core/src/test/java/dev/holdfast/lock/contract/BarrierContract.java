@@ -89,10 +89,11 @@ public abstract class BarrierContract extends MeetingContract {
             "A waiter that times out at the moment of the last arrival is let through, and both participants learn it")
     void anArrivalThatCompletesTheBarrierWinsAgainstATimeout() {
         Guest deaf = guest();
+        Guest other = guest();
         deaf.wire().mute();
         CompletionStage<Optional<Passage>> early = barrier(deaf, 2).awaitAsync("a", Duration.ofMillis(250));
         world.eventually("it has arrived", () -> deaf.wire().questions() > 0);
-        CompletionStage<Passage> last = barrier(guest(), 2).awaitAsync("b");
+        CompletionStage<Passage> last = barrier(other, 2).awaitAsync("b");
         assertThat(await(last).generation()).isZero();
         assertThat(await(early)).contains(new Passage(0, 0));
     }

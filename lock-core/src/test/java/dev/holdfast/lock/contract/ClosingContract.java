@@ -11,6 +11,8 @@ import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.testing.FaultyStore.Fault;
+import dev.holdfast.lock.testing.FaultyStore.Verb;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -19,13 +21,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Closing a client notifies its holders of their loss, and releases everything that it holds or waits for. */
+/** Closing a client notifies its holders of their loss, and releases only what no other thread may be using. */
 public abstract class ClosingContract extends Contract {
 
     /** One lease of each kind, all of them exclusive. */
@@ -47,6 +51,31 @@ public abstract class ClosingContract extends Contract {
         return leases;
     }
 
+    /** The same, acquired by a thread that has ended since. */
+    private List<Lease> takeAllOnAnEndedThread(Peer peer) throws Exception {
+        Locks locks = peer.locks();
+        AtomicReference<Thread> thread = new AtomicReference<>();
+        List<Lease> leases = call(() -> {
+                    thread.set(Thread.currentThread());
+                    return takeAllHere(locks);
+                })
+                .get();
+        thread.get().join();
+        return leases;
+    }
+
+    private List<Lease> takeAllHere(Locks locks) throws InterruptedException {
+        return List.of(
+                locks.lock(name, renewed()).acquire(),
+                locks.semaphore(name, 3).withOptions(renewed()).acquire(2),
+                locks.readWriteLock(name).withOptions(renewed()).writeLock().acquire(),
+                locks.readWriteLock(name + "2")
+                        .withOptions(renewed())
+                        .readLock()
+                        .acquire(),
+                locks.all(name + "3", name + "4").withOptions(renewed()).acquire());
+    }
+
     private void close(Peer peer) throws Exception {
         call(() -> {
                     peer.locks().close();
@@ -55,22 +84,50 @@ public abstract class ClosingContract extends Contract {
                 .get();
     }
 
-    @Test
-    @DisplayName("locks, permits, readers, writers and several locks at once are released before close returns")
-    void closingReleasesEverything() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void whatTheClosingThreadOrAnEndedThreadAcquiredIsReleasedBeforeCloseReturns(boolean ended) throws Exception {
         Peer peer = peer();
-        List<Lease> leases = takeAll(peer);
+        List<Lease> leases = ended ? takeAllOnAnEndedThread(peer) : takeAllHere(peer.locks());
         Peer next = peer();
         List<CompletionStage<? extends Lease>> waiters = askForAll(next.locks());
         assertThat(isDone(waiters.get(0))).isFalse();
         long began = fixture.time().nanos();
-        close(peer);
+        peer.locks().close();
+        assertThat(peer.wire().count(Verb.LEAVE)).isEqualTo(6);
         assertThat(leases).noneMatch(Lease::isHeld);
         for (Lease each : leases) assertThat(each.release()).isEqualTo(ReleaseOutcome.LOST);
         for (CompletionStage<? extends Lease> each : waiters)
             assertThat(await(each).isHeld()).isTrue();
         inTime(leases(0.7), began);
         assertThat(EngineAccess.names(peer.locks())).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void whatAnotherThreadMayBeUsingIsLeftToItsTtl(boolean asynchronous) throws Exception {
+        Peer peer = peer(settings -> settings.patience(Duration.ofMillis(100)));
+        List<Lease> leases = asynchronous ? takeAll(peer) : takeAllHere(peer.locks());
+        if (asynchronous) peer.locks().close();
+        else close(peer);
+        for (Lease each : leases) assertThat(await(each.whenLost())).isEqualTo(LossCause.REVOKED);
+        assertThat(peer.wire().count(Verb.LEAVE)).isZero();
+        for (CompletionStage<? extends Lease> each : askForAll(peer().locks()))
+            assertThat(await(each).isHeld()).as("the leases expire").isTrue();
+    }
+
+    @Test
+    void closeWaitsForTheReleaseOfAHolderThatIsStillWorking() throws Exception {
+        Peer peer = peer();
+        List<Lease> leases = takeAllHere(peer.locks());
+        Call<Integer> closing = call(() -> {
+            peer.locks().close();
+            return peer.wire().count(Verb.LEAVE);
+        });
+        leases.forEach(each -> await(each.whenLost()));
+        assertThat(peer.wire().count(Verb.LEAVE)).isZero();
+        for (Lease each : leases) assertThat(each.release()).isEqualTo(ReleaseOutcome.LOST);
+        assertThat(closing.get()).isEqualTo(6);
     }
 
     @Test
@@ -82,7 +139,7 @@ public abstract class ClosingContract extends Contract {
             else task.run();
         }));
         List<CompletionStage<LossCause>> losses =
-                takeAll(peer).stream().map(Lease::whenLost).toList();
+                takeAllOnAnEndedThread(peer).stream().map(Lease::whenLost).toList();
         List<CompletionStage<? extends Lease>> waiters = askForAll(peer().locks());
         delayed.set(true);
         Call<Boolean> closing = call(() -> {
@@ -178,12 +235,10 @@ public abstract class ClosingContract extends Contract {
             names = {"REFUSED", "LOST_REQUEST", "SILENT"})
     @DisplayName("a store that does not answer neither keeps close from returning nor leaves anything running")
     void closeReturnsThoughTheStoreDoesNotAnswer(Fault fault) throws Exception {
-        Peer peer = peer(settings -> settings.patience(leases(0.3)));
-        List<Lease> leases = takeAll(peer);
+        Peer peer = peer(settings -> settings.patience(Duration.ofMillis(100)));
+        List<Lease> leases = takeAllHere(peer.locks());
         peer.wire().fault(fault);
-        long began = fixture.time().nanos();
-        close(peer);
-        inTime(leases(0.8), began);
+        peer.locks().close();
         assertThat(leases).noneMatch(Lease::isHeld);
         for (CompletionStage<? extends Lease> each : askForAll(peer().locks()))
             assertThat(await(each).isHeld()).as("the leases end").isTrue();

@@ -6,6 +6,7 @@ import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.engine.Claims;
+import dev.holdfast.lock.engine.Leftovers;
 import dev.holdfast.lock.testing.ClientClock;
 import dev.holdfast.lock.testing.FaultyStore;
 import java.time.Duration;
@@ -60,7 +61,7 @@ public abstract class Contract implements Binding {
     }
 
     private static boolean close(Peer peer) {
-        peer.locks().close();
+        Leftovers.releaseAndClose(peer.locks());
         return true;
     }
 

@@ -276,7 +276,7 @@ public abstract class ConversionContract extends SharedLockContract {
     @EnumSource(
             value = Fault.class,
             names = {"LOST_REQUEST", "LOST_REPLY"})
-    @DisplayName("If no answer arrives nothing is held, whatever the store did")
+    @DisplayName("If no answer arrives the lease is lost, and its release undoes whatever the store did")
     void aConversionWithUnknownOutcomeIsUndone(Fault fault) {
         Peer peer = peer();
         for (boolean writes : List.of(true, false)) {
@@ -289,6 +289,7 @@ public abstract class ConversionContract extends SharedLockContract {
             assertThatThrownBy(lease::renew).isInstanceOf(LeaseLostException.class);
             long began = fixture.time().nanos();
             peer.wire().fault(Fault.NONE);
+            lease.close();
             fixture.eventually("it is free", this::mayWrite);
             inTime(leases(0.5), began);
         }

@@ -9,6 +9,7 @@ import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LockLease;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -20,6 +21,23 @@ public abstract class JavaLockContract extends Contract {
 
     private boolean isFree() {
         return peer().lock(name, renewed()).tryAcquire().map(LockLease::release).isPresent();
+    }
+
+    @Test
+    void aStepOfTheWallClockEndsNoHold() {
+        Peer peer = peer();
+        DistributedLock lock = peer.lock(name, renewed().withDuration(leases(40)));
+        lock.asJavaLock().lock();
+        CompletionStage<LockLease> next = peer().lock(name, renewed()).acquireAsync();
+        long token = lock.currentLease().orElseThrow().fencingToken();
+        peer.clock().jumpWall(leases(80));
+        assertThat(lock.currentLease()).isPresent();
+        lock.asJavaLock().lock();
+        assertThat(lock.currentLease().orElseThrow().fencingToken()).isEqualTo(token);
+        lock.asJavaLock().unlock();
+        fixture.during(leases(0.1), "the outer hold goes on", () -> !isDone(next));
+        lock.asJavaLock().unlock();
+        assertThat(await(next).isHeld()).isTrue();
     }
 
     @Test

@@ -251,12 +251,8 @@ public abstract class LockContract extends Contract {
         CompletionStage<LockLease> remote = peer.lock(name + "2", renewed()).acquireAsync();
         CompletionStage<Optional<LockLease>> timed =
                 peer.lock(name + "2", renewed()).tryAcquireAsync(Duration.ofDays(1));
-        call(() -> {
-                    peer.locks().close();
-                    peer.locks().close();
-                    return true;
-                })
-                .get();
+        peer.locks().close();
+        peer.locks().close();
         assertThat(held.isHeld()).isFalse();
         for (CompletionStage<?> waiter : List.of(local, remote, timed))
             assertThat(failure(waiter)).isInstanceOf(IllegalStateException.class);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.Lease;
+import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.LockListener;
 import dev.holdfast.lock.LossCause;
@@ -17,6 +18,7 @@ import dev.holdfast.lock.testing.FaultyStore.Verb;
 import dev.holdfast.lock.testing.Logs;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -327,24 +329,31 @@ public abstract class LockListenerContract extends Contract {
     }
 
     @Test
-    @DisplayName("a lease that is no longer reachable in the heap is reported, logged once, and not renewed any more")
+    @DisplayName("a garbage-collected lease is reported and logged once, and renewed until its thread has ended")
     void anAbandonedLeaseIsReportedAndEnds() {
+        CompletableFuture<Boolean> workDone = new CompletableFuture<>();
         Peer peer = listened();
         try (Logs logs = Logs.of("dev.holdfast.lock")) {
             Supplier<List<String>> logged = () -> logs.warnings().stream()
                     .filter(text -> text.contains("'" + name + "'"))
                     .toList();
-            peer.take(name, renewed());
+            // Long enough for the full garbage collections below.
+            LeaseOptions options = renewed().withDuration(leases(3));
+            call(() -> peer.lock(name, options).tryAcquire().isPresent() && workDone.join());
             // The client looks when the next renewal is due.
             AtomicInteger looks = new AtomicInteger();
             fixture.eventually("it is reported", () -> {
                 if (looks.getAndIncrement() % 200 == 0) System.gc();
                 return heard.events.contains("abandoned") && !logged.get().isEmpty();
             });
-            System.gc();
-            assertThat(logged.get()).singleElement().asString().contains("never released");
+            assertThat(logged.get()).singleElement().asString().contains("without a release");
+            CompletionStage<LockLease> next = peer().lock(name, renewed()).acquireAsync();
+            fixture.during(leases(3.5), "it is renewed while its thread works", () -> !isDone(next));
+            workDone.complete(true);
+            assertThat(await(next).isHeld()).isTrue();
+        } finally {
+            workDone.complete(true);
         }
-        assertThat(await(peer().lock(name, renewed()).acquireAsync()).isHeld()).isTrue();
         fixture.eventually("the loss is heard", () -> heard.events.contains("lost EXPIRED"));
     }
 }

@@ -9,7 +9,6 @@ import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.LeaseStore;
-import dev.holdfast.lock.spi.LeaseStore.Renewal;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.testing.FaultyStore.Fault;
 import dev.holdfast.lock.testing.FaultyStore.Verb;
@@ -72,28 +71,19 @@ public abstract class ReconnectContract extends Contract {
     /** As of a function that is started from a snapshot of its memory, or of a virtual machine that was cloned. */
     @ParameterizedTest
     @EnumSource
-    @DisplayName(
-            "of two processes that were copied from one, only one goes on holding, and they exclude each other from then on")
-    void copiesExcludeEachOther(Exclusive exclusive) {
-        Peer one = copied();
-        Peer two = copied();
+    void aCloneLosesTheLeaseAndLeavesItToTheOriginal(Exclusive exclusive) {
+        Peer original = copied();
+        Peer clone = copied();
         // Both have the same memory: the same client id, and the same lease under the same owner id.
-        List<LockLease> leases = List.of(take(one, exclusive), take(two, exclusive));
-        assertThat(leases).allMatch(LockLease::isHeld);
-        one.wire().resumed();
-        two.wire().resumed();
-        fixture.eventually(
-                "one is told that it lost the lease",
-                () -> leases.stream().anyMatch(lease -> isDone(lease.whenLost())));
-        fixture.during(
-                leases(1.5),
-                "the other goes on",
-                () -> leases.stream().filter(LockLease::isHeld).count() == 1);
-        leases.forEach(LockLease::close);
-        LockLease next = take(one, exclusive);
-        Optional<LockLease> refused = exclusive.of(two.locks(), name).tryAcquire();
-        assertThat(refused).isEmpty();
-        assertThat(next.isHeld()).isTrue();
+        LockLease kept = take(original, exclusive);
+        LockLease inherited = take(clone, exclusive);
+        clone.clock().jumpWall(Duration.ofSeconds(10));
+        clone.wire().reconnected();
+        assertThat(await(inherited.whenLost())).isEqualTo(LossCause.EXPIRED);
+        assertThat(inherited.release()).isEqualTo(ReleaseOutcome.EXPIRED);
+        fixture.passes(leases(0.1));
+        assertThat(exclusive.of(clone.locks(), name).tryAcquire()).isEmpty();
+        assertThat(kept.release()).isEqualTo(ReleaseOutcome.RELEASED);
     }
 
     @ParameterizedTest
@@ -147,7 +137,7 @@ public abstract class ReconnectContract extends Contract {
     }
 
     @Test
-    void aRetainedLockThatHasGotANewIdIsNotTakenByItself() {
+    void aRetainedLockThatIsBeingRevalidatedIsNotTakenByItself() {
         Peer peer = peer();
         LeaseOptions retained = LeaseOptions.defaults().withRetention(Duration.ofSeconds(20));
         peer.take(name, retained).close();
@@ -156,44 +146,16 @@ public abstract class ReconnectContract extends Contract {
         assertThat(await(peer.lock(name, longManual()).tryAcquireAsync())).isPresent();
     }
 
+    /** So a promoted replica knows the lease, however many reconnects it has missed. */
     @ParameterizedTest
     @EnumSource
-    void aLeaseOutlivesAFailoverToAReplicaThatHasMissedItsNewIds(Exclusive exclusive) {
+    void aLeaseKeepsItsOwnerId(Exclusive exclusive) {
         Peer holder = peer();
         LockLease lease = take(holder, exclusive);
-        // The client learns of the first failover by a reconnect, and of the second only by a refused renewal.
-        undoNewIds(holder, lease, exclusive.kind);
-        holder.wire().resumed();
+        OwnerId first = holderIn(fixture.store(), exclusive.kind);
+        holder.wire().reconnected();
         lease.renew();
-        undoNewIds(holder, lease, exclusive.kind);
-        lease.renew();
-        assertThat(exclusive.of(peer().locks(), name).tryAcquire()).isEmpty();
-        undoNewIds(holder, lease, exclusive.kind);
-        assertThat(lease.release()).isEqualTo(ReleaseOutcome.RELEASED);
-        assertThat(exclusive.of(holder.locks(), name).tryAcquire()).isPresent();
-    }
-
-    @Test
-    void aDowngradeOutlivesAFailoverToAReplicaThatHasMissedTheNewIds() {
-        Peer holder = peer();
-        LockLease writing = take(holder, Exclusive.WRITER);
-        undoNewIds(holder, writing, Kind.WRITE);
-        LockLease reading = await(holder.readWriteLock(name, longManual()).downgradeAsync(writing));
-        assertThat(reading.release()).isEqualTo(ReleaseOutcome.RELEASED);
-    }
-
-    /** The lease gets two new owner ids. Then the store has the one from before again, as a promoted replica would. */
-    private void undoNewIds(Peer holder, LockLease lease, Kind kind) {
-        LeaseStore store = fixture.store();
-        OwnerId replicated = holderIn(store, kind);
-        for (int i = 0; i < 2; i++) {
-            holder.wire().resumed();
-            lease.renew();
-        }
-        OwnerId newest = holderIn(store, kind);
-        assertThat(newest).isNotEqualTo(replicated);
-        Renewal undo = new Renewal(name, newest, leases(1), replicated);
-        assertThat(await(store.renewAll(List.of(undo)).get(0))).isTrue();
+        assertThat(holderIn(fixture.store(), exclusive.kind)).isEqualTo(first);
     }
 
     private OwnerId holderIn(LeaseStore store, Kind kind) {

@@ -91,11 +91,6 @@ final class Network implements LeaseStore {
     }
 
     @Override
-    public boolean replacesOwners() {
-        return true;
-    }
-
-    @Override
     public boolean tellsHolders() {
         return true;
     }

@@ -229,11 +229,6 @@ final class InMemoryFixture implements LockFixture {
         }
 
         @Override
-        public boolean replacesOwners() {
-            return data.replacesOwners();
-        }
-
-        @Override
         public boolean tellsHolders() {
             return data.tellsHolders();
         }

@@ -147,7 +147,7 @@ class PlainLockTest {
 
     @Test
     void closingTheClientEndsItsPlainLocksAlsoThoseCreatedLater() {
-        Lease lease = waiter().join();
+        Lease lease = locks.plainLock(KEY).tryAcquire().orElseThrow();
         CompletableFuture<Lease> waiter = waiter();
         locks.close();
         assertThat(lease.isHeld()).isFalse();

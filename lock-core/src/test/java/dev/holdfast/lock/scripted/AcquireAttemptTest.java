@@ -103,6 +103,7 @@ class AcquireAttemptTest extends Scripted {
         store.resumed();
         store.nothing();
         only.busy(1, LEASE);
+        store.next("leave").is(false);
         store.next("acquire").busy(1, LEASE);
         store.nothing();
     }
@@ -114,6 +115,7 @@ class AcquireAttemptTest extends Scripted {
         store.next("acquire").busy(1, LEASE);
         store.nothing();
         store.resumed();
+        store.next("leave").is(false);
         store.next("acquire");
     }
 
@@ -212,7 +214,6 @@ class AcquireAttemptTest extends Scripted {
 
     @Test
     void aNewOwnerIdIsNotSentAfterItsCallerHasGivenUp() {
-        store.replacesOwners = true;
         CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
         store.next("acquire").busy(1, LEASE);
         store.resumed();

@@ -3,12 +3,12 @@ package dev.holdfast.lock.scripted;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.DistributedReadWriteLock;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.scripted.ScriptedStore.Question;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -67,37 +67,20 @@ class ConversionTest extends Scripted {
         assertThat(reader.isHeld()).isFalse();
     }
 
-    private Question reconnect() {
-        store.replacesOwners = true;
-        store.resumed();
-        return store.next("renew");
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void afterAReconnectAConversionWaitsForTheNewOwnerId(boolean writes) {
+    void aConversionWithoutAReplyReleasesNothingBeforeItsHolderDoes(boolean writes) {
         LockLease lease = held(writes);
-        Question confirmation = reconnect();
-        CompletionStage<LockLease> converted = writes
-                ? lock.downgradeAsync(lease)
-                : lock.tryUpgradeAsync(lease).thenApply(Optional::orElseThrow);
-        store.nothing();
-        confirmation.is(true);
-        after(Duration.ofMillis(100));
+        CompletionStage<?> converted = writes ? lock.downgradeAsync(lease) : lock.tryUpgradeAsync(lease);
         Question asked = store.next("convert");
-        assertThat(asked.owner()).isEqualTo(confirmation.owner());
-        asked.granted(9);
-        assertThat(got(converted).isHeld()).isTrue();
-    }
-
-    @Test
-    void withoutThatIdADowngradeFailsAndTheWriterStays() {
-        LockLease writer = held(true);
-        reconnect();
-        CompletableFuture<LockLease> downgrade = lock.downgradeAsync(writer).toCompletableFuture();
-        after(LEASE.dividedBy(2));
-        assertThatThrownBy(() -> downgrade.getNow(writer)).hasCauseInstanceOf(BackendUnavailableException.class);
-        assertThat(writer.isHeld()).isTrue();
+        asked.unknown();
+        assertThat(converted.toCompletableFuture()).isCompletedExceptionally();
+        assertThat(lease.whenLost().toCompletableFuture()).isDone();
+        after(Duration.ofSeconds(5));
+        store.nothing();
+        lease.close();
+        assertThat(List.of(store.next("leave").owner(), store.next("leave").owner()))
+                .containsExactlyInAnyOrder(asked.owner(), asked.next());
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.holdfast.lock.LockLease;
+import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.scripted.ScriptedStore.Question;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +74,7 @@ class LockClientTest extends Scripted {
         CompletableFuture<LockLease> remote =
                 locks.lock("other", AUTOMATIC).acquireAsync().toCompletableFuture();
         store.next("acquire").busy(3, LEASE);
+        held.whenLost().thenRun(held::close);
         Thread closing = new Thread(locks::close);
         closing.start();
         while (store.all.size() < 4) Thread.onSpinWait();
@@ -94,15 +96,18 @@ class LockClientTest extends Scripted {
 
     @Test
     void aCloseWaitsNoLongerThanItsPatience() {
-        held(AUTOMATIC, 5);
-        Thread closing = new Thread(locks::close);
-        closing.start();
-        while (store.all.size() < 2) Thread.onSpinWait();
-        while (closing.isAlive()) {
-            after(millis(1));
-            Thread.onSpinWait();
-        }
-        assertThat(store.isSubscribed()).isFalse();
+        ScriptedStore silent = new ScriptedStore();
+        Locks impatient = Locks.builder(silent)
+                .time(time)
+                .callbacks(Runnable::run)
+                .patience(millis(50))
+                .build();
+        var lease = impatient.lock(NAME).acquireAsync();
+        silent.next("acquire").granted(5);
+        got(lease).releaseAsync();
+        silent.next("leave");
+        impatient.close();
+        assertThat(silent.isSubscribed()).isFalse();
     }
 
     private static void join(Thread thread) {

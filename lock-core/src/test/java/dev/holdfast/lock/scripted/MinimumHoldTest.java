@@ -41,7 +41,7 @@ class MinimumHoldTest extends Scripted {
             if (i == 150) before = store.all.size();
             after(millis(100));
             List.copyOf(store.all).stream()
-                    .filter(question -> question.verb().equals("leave"))
+                    .filter(question -> question.verb().startsWith("leave"))
                     .forEach(Question::refused);
         }
         return store.all.stream()
@@ -106,6 +106,7 @@ class MinimumHoldTest extends Scripted {
         Duration certain = certain(ten, Duration.ZERO);
         after(certain);
         assertThat(isLost(lease, LossCause.EXPIRED)).isTrue();
+        lease.close();
         assertThat(store.next("leaveAfter").lease()).isEqualTo(ten.minus(certain));
         store.nothing();
     }
@@ -115,6 +116,7 @@ class MinimumHoldTest extends Scripted {
         LockLease lease = held(MANUAL.withMinimumHold(millis(1000)), 5);
         after(LEASE);
         assertThat(isLost(lease, LossCause.EXPIRED)).isTrue();
+        lease.close();
         store.next("leave");
         store.nothing();
     }
@@ -134,6 +136,7 @@ class MinimumHoldTest extends Scripted {
         LockLease writer = got(asked);
         readWriteLock(BRIEF).downgradeAsync(writer);
         store.next("convert").unknown();
+        writer.close();
         assertThat(leavesRefusedForLong()).isGreaterThan(3);
     }
 }

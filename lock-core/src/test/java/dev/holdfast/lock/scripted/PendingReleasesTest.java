@@ -19,7 +19,6 @@ class PendingReleasesTest extends Scripted {
 
     private static final int MANY = 1000;
 
-    /** A lease that the garbage collector has taken is not renewed. */
     private final List<LockLease> reachable = new ArrayList<>();
 
     private int told;
@@ -43,27 +42,15 @@ class PendingReleasesTest extends Scripted {
     }
 
     @Test
-    @DisplayName("Losses are reported and renewals sent before lost leases are released, in one batch")
-    void lossesAndRenewalsComeBeforeReleases() {
+    void lostLeasesAreReleasedOneBatchAtATime() {
         for (int i = 0; i < MANY; i++) hold("lost" + i, MANUAL).whenLost().thenRun(() -> told++);
-        // The first renewals are due within a second, and the other leases end in the middle of it.
-        after(end().minus(LEASE.dividedBy(3)).plusMillis(500));
-        // A hundred that were acquired one after the other are renewed together.
-        for (int i = 0; i < 5 * MANY; i++) hold("kept" + i, AUTOMATIC);
-        while (told == 0) {
-            int before = store.all.size();
-            assertThat(time.step()).isTrue();
-            if (told == 0) continue;
-            assertThat(told).isEqualTo(MANY);
-            List<String> verbs = store.all.subList(before, store.all.size()).stream()
-                    .map(Question::verb)
-                    .toList();
-            assertThat(verbs).contains("renew", "leave");
-            assertThat(verbs.lastIndexOf("renew")).isLessThan(verbs.indexOf("leave"));
-        }
-        assertThat(store.releaseBatches).containsExactly(100);
+        after(end());
+        assertThat(told).isEqualTo(MANY);
+        reachable.forEach(LockLease::close);
+        assertThat(store.releaseBatches).containsExactly(1);
         answerAll("leave");
-        assertThat(store.releaseBatches).hasSize(MANY / 100).containsOnly(100);
+        assertThat(asked("leave", 0)).hasSize(MANY);
+        assertThat(store.releaseBatches).hasSize(1 + MANY / 100).allMatch(size -> size <= 100);
     }
 
     @Test
@@ -106,6 +93,7 @@ class PendingReleasesTest extends Scripted {
     void anOutageIsProbedByOneBatch() {
         for (int i = 0; i < MANY; i++) hold("lost" + i, MANUAL);
         after(end());
+        reachable.forEach(LockLease::close);
         int before = store.all.size();
         for (int i = 0; i < 40; i++) {
             asked("leave", 0).forEach(Question::refused);

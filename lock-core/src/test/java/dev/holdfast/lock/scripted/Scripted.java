@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Timeout;
 
 /** Base of tests with one client on a {@link ScriptedStore}, in virtual time and on one thread. */
@@ -30,12 +29,6 @@ abstract class Scripted {
     static final LeaseOptions AUTOMATIC = LeaseOptions.defaults().withDuration(LEASE);
     static final LeaseOptions MANUAL = AUTOMATIC.withRenewal(LeaseOptions.Renewal.MANUAL);
 
-    /**
-     * A lease that the garbage collector takes is not renewed any more, and a test would wait for that for ever. Static, so
-     * that they do not count as the client's memory.
-     */
-    private static final List<Lease> REACHABLE = new ArrayList<>();
-
     final VirtualTime time = new VirtualTime();
     final ScriptedStore store = new ScriptedStore();
     final List<LockListener.Arrival> arrivals = new ArrayList<>();
@@ -47,15 +40,9 @@ abstract class Scripted {
                 @Override
                 public void acquired(Subject subject, Lease lease, Duration waited, Arrival arrival) {
                     arrivals.add(arrival);
-                    REACHABLE.add(lease);
                 }
             })
             .build();
-
-    @AfterEach
-    final void forgetLeases() {
-        REACHABLE.clear();
-    }
 
     static Duration millis(long millis) {
         return Duration.ofMillis(millis);

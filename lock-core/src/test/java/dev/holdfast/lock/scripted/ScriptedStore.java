@@ -2,6 +2,7 @@ package dev.holdfast.lock.scripted;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.lock.internal.LeaseHolder;
 import dev.holdfast.lock.spi.GrantListener;
 import dev.holdfast.lock.spi.LeaseInspector;
 import dev.holdfast.lock.spi.LeaseStore;
@@ -73,8 +74,6 @@ final class ScriptedStore implements LeaseStore {
     /** Size of each batch of renewals. */
     final List<Integer> renewalBatches = new ArrayList<>();
 
-    boolean replacesOwners;
-
     /** Size of each batch of releases. */
     final List<Integer> releaseBatches = new ArrayList<>();
 
@@ -107,6 +106,11 @@ final class ScriptedStore implements LeaseStore {
         listener.resumed();
     }
 
+    /** What a transport reports about its command connection. */
+    LeaseHolder client() {
+        return LeaseHolder.of(listener);
+    }
+
     boolean isSubscribed() {
         return subscribed;
     }
@@ -135,18 +139,13 @@ final class ScriptedStore implements LeaseStore {
     public List<CompletionStage<Boolean>> renewAll(List<Renewal> renewals) {
         renewalBatches.add(renewals.size());
         return renewals.stream()
-                .map(each -> renew(each.name(), each.next(), each.lease()))
+                .map(each -> renew(each.name(), each.owner(), each.lease()))
                 .toList();
     }
 
     @Override
     public boolean tellsHolders() {
         return true;
-    }
-
-    @Override
-    public boolean replacesOwners() {
-        return replacesOwners;
     }
 
     @Override

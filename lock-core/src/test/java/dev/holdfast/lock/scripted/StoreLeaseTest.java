@@ -7,7 +7,6 @@ import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.PermitLease;
 import dev.holdfast.lock.ReleaseOutcome;
-import dev.holdfast.lock.internal.Gaps;
 import dev.holdfast.lock.scripted.ScriptedStore.Question;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -144,7 +143,6 @@ class StoreLeaseTest extends Scripted {
         after(Duration.ofNanos(1));
         assertThat(isLost(lease, LossCause.EXPIRED)).isTrue();
         assertThat(losses).containsExactly(LossCause.EXPIRED);
-        store.next("leave").is(false);
         after(LEASE.multipliedBy(2));
         store.nothing();
         assertThat(losses).hasSize(1);
@@ -178,8 +176,8 @@ class StoreLeaseTest extends Scripted {
         LockLease lease = held(AUTOMATIC, 5);
         nextRenewal().is(false);
         assertThat(isLost(lease, LossCause.REFUSED)).isTrue();
-        store.next("leave").is(false);
         assertThat(lease.release()).isEqualTo(ReleaseOutcome.LOST);
+        store.next("leave").is(false);
         after(LEASE);
         store.nothing();
     }
@@ -204,7 +202,6 @@ class StoreLeaseTest extends Scripted {
         assertThat(isLost(lease, LossCause.EXPIRED)).isTrue();
         Question asked = store.next("acquire");
         assertThat(asked.owner()).isNotEqualTo(before.owner());
-        store.next("leave").is(false);
         asked.granted(6);
         assertThat(got(next).fencingToken()).isGreaterThan(lease.fencingToken());
     }
@@ -234,24 +231,7 @@ class StoreLeaseTest extends Scripted {
     }
 
     @Test
-    void aRenewalThatIsOvertakenByANewOwnerIdIsRepeated() {
-        store.replacesOwners = true;
-        LockLease lease = held(MANUAL, 5);
-        after(millis(20_000));
-        CompletableFuture<Void> renewed = lease.renewAsync().toCompletableFuture();
-        Question overtaken = store.next("renew");
-        store.resumed();
-        store.next("renew").is(true);
-        overtaken.is(false);
-        assertThat(renewed).isNotDone();
-        store.next("renew").is(true);
-        got(renewed);
-        assertThat(lease.remaining()).isEqualTo(certain(LEASE, Duration.ZERO));
-    }
-
-    @Test
-    void theNewOwnerIdOfAManualLeaseIsRetriedWithoutExtendingIt() {
-        store.replacesOwners = true;
+    void theRevalidationOfAManualLeaseIsRetriedWithoutExtendingIt() {
         LockLease lease = held(MANUAL, 5);
         store.resumed();
         store.next("renew").unknown();
@@ -263,31 +243,12 @@ class StoreLeaseTest extends Scripted {
     }
 
     @Test
-    void anEvictionRevalidatesALeaseUnderTheSameId() {
-        store.replacesOwners = true;
-        held(AUTOMATIC, 5);
-        Gaps.runWithoutGap(store::resumed);
-        assertThat(store.next("renew").owner()).isEqualTo(store.all.get(0).owner());
-    }
-
-    @Test
     void aRevalidationThatFindsNoConnectionIsRetriedAfterASecond() {
         LockLease lease = held(MANUAL.withDuration(Duration.ofHours(1)), 5);
         store.resumed();
         store.next("renew").turnedAway();
         after(millis(1000));
         store.next("renew").is(false);
-        assertThat(isLost(lease, LossCause.REFUSED)).isTrue();
-    }
-
-    @Test
-    void formerOwnerIdsAreForgottenALeaseAfterTheirReplacement() {
-        store.replacesOwners = true;
-        LockLease lease = held(AUTOMATIC, 5);
-        store.resumed();
-        store.next("renew").is(true);
-        for (int i = 0; i < 4; i++) nextRenewal().is(true);
-        nextRenewal().is(false);
         assertThat(isLost(lease, LossCause.REFUSED)).isTrue();
     }
 

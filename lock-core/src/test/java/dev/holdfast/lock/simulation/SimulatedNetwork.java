@@ -175,11 +175,6 @@ final class SimulatedNetwork implements LeaseStore {
     }
 
     @Override
-    public boolean replacesOwners() {
-        return longestLease == null;
-    }
-
-    @Override
     public CompletionStage<MemberList> introduce(List<String> members) {
         return send("introduce", "", NOBODY, () -> now(voter().introduce(members)));
     }
@@ -210,7 +205,7 @@ final class SimulatedNetwork implements LeaseStore {
     /** One command on the network, with an answer for each renewal. */
     @Override
     public List<CompletionStage<Boolean>> renewAll(List<Renewal> renewals) {
-        if (renewals.size() == 1 && !renewals.get(0).replacesOwner()) return LeaseStore.super.renewAll(renewals);
+        if (renewals.size() == 1) return LeaseStore.super.renewAll(renewals);
         simulation.renewals++;
         simulation.eventCounts.count(Event.RENEWED_TOGETHER);
         String names = renewals.stream().map(Renewal::name).collect(Collectors.joining("+"));

@@ -2,6 +2,7 @@ package dev.holdfast.lock.testing;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.lock.internal.LeaseHolder;
 import dev.holdfast.lock.spi.Copies;
 import dev.holdfast.lock.spi.GrantListener;
 import dev.holdfast.lock.spi.Kind;
@@ -139,6 +140,12 @@ public final class FaultyStore implements LeaseStore {
         listeners.forEach(GrantListener::resumed);
     }
 
+    /** Notifies the client that both of its connections were reopened. */
+    public void reconnected() {
+        listeners.forEach(listener -> LeaseHolder.of(listener).reconnected());
+        resumed();
+    }
+
     /** The process crashes: its connections close, and nothing is sent any more. */
     public void die() {
         fault(Fault.SILENT);
@@ -192,11 +199,6 @@ public final class FaultyStore implements LeaseStore {
                         each.owner(),
                         () -> store.renewAll(List.of(each)).get(0)))
                 .toList();
-    }
-
-    @Override
-    public boolean replacesOwners() {
-        return store.replacesOwners();
     }
 
     @Override

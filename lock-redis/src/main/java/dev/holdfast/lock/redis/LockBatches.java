@@ -6,7 +6,6 @@ import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.LeaseStore.Leave;
 import dev.holdfast.lock.spi.LeaseStore.Renewal;
-import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.redis.Script;
 import dev.holdfast.redis.Slots;
 import dev.holdfast.redis.internal.ErrorReply;
@@ -70,12 +69,9 @@ final class LockBatches {
                 KeyLayout.LOCK::heldKeys,
                 operation -> store.renew(operation.name(), operation.owner(), operation.lease()),
                 bySlot);
-        LockBatches replacing =
-                new LockBatches(store, LockScripts.REPLACE, KeyLayout.LOCK::heldKeys, store::replace, bySlot);
         List<CompletionStage<Boolean>> answers = new ArrayList<>(renewals.size());
-        for (Renewal renewal : renewals) answers.add((renewal.replacesOwner() ? replacing : renewing).add(renewal));
+        for (Renewal renewal : renewals) answers.add(renewing.add(renewal));
         renewing.send();
-        replacing.send();
         return answers;
     }
 
@@ -172,16 +168,11 @@ final class LockBatches {
                     args.addAll(LockScripts.leaving(operation.owner().text()));
                 return args;
             }
-            args.add(ids(Renewal::owner));
-            if (script == LockScripts.REPLACE) args.add(ids(Renewal::next));
+            StringJoiner ids = new StringJoiner(" ");
+            for (Renewal operation : operations) ids.add(operation.owner().text());
+            args.add(ids.toString());
             args.add(Long.toString(group.lease.toMillis()));
             return args;
-        }
-
-        private String ids(Function<Renewal, OwnerId> id) {
-            StringJoiner ids = new StringJoiner(" ");
-            for (Renewal operation : operations) ids.add(id.apply(operation).text());
-            return ids.toString();
         }
 
         /** @param letters one for each operation */

@@ -11,7 +11,6 @@ final class LockScripts {
     static final Script EACH = load("lock_each.lua");
     static final Script RENEW = upkeep(load("lock_renew.lua")).asRenewal();
     static final Script RENEW_ALL = upkeep(load("lock_renew_all.lua")).asRenewal();
-    static final Script REPLACE = upkeep(load("lock_replace.lua")).asRenewal();
     static final Script KEEP = upkeep(load("lock_keep.lua"));
     static final Script RAISE = load("lock_raise.lua");
     static final Script LEAVE = upkeep(load("lock_leave.lua"));
@@ -21,7 +20,6 @@ final class LockScripts {
 
     static final Script ACQUIRE_SHARE = load("share_acquire.lua");
     static final Script RENEW_SHARE = upkeep(load("share_renew.lua")).asRenewal();
-    static final Script REPLACE_SHARE = upkeep(load("share_replace.lua")).asRenewal();
     static final Script YIELD_SHARE = upkeep(load("share_yield.lua"));
     static final Script LEAVE_SHARE = upkeep(load("share_leave.lua"));
     static final Script LEAVE_SHARE_AFTER = upkeep(load("share_leave_after.lua"));

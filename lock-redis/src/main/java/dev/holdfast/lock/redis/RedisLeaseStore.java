@@ -63,7 +63,7 @@ public final class RedisLeaseStore implements LeaseStore {
                     + " It may stay for 48 h, whatever the tokenMemory or a clock that was ahead needs. Failures so far: {2}.";
 
     private final RedisTransport transport;
-    private final SeenSizes seenSizes = new SeenSizes();
+    private final UsedSizes usedSizes = new UsedSizes();
     private final AtomicLong numbersNotKept = new AtomicLong();
     private final Outbox outbox;
     private final ScriptRunner runner;
@@ -118,10 +118,11 @@ public final class RedisLeaseStore implements LeaseStore {
 
     private CompletionStage<Reply> acquirePermits(String name, OwnerId owner, Duration lease, String queue) {
         int size = owner.mode().size();
-        List<String> args = granting(KeyLayout.SEMAPHORE, owner.text(), millis(lease), queue, seenSizes.of(name, size));
+        List<String> args =
+                granting(KeyLayout.SEMAPHORE, owner.text(), millis(lease), queue, usedSizes.argument(name, size));
         return run(LockScripts.ACQUIRE_SHARE, sizedKeys(name), args).thenApply(reply -> {
             Reply accepted = toReply(name, owner, reply);
-            seenSizes.accepted(name, size, reply.get(reply.size() - 1));
+            usedSizes.accepted(name, size);
             return accepted;
         });
     }
@@ -141,21 +142,7 @@ public final class RedisLeaseStore implements LeaseStore {
 
     @Override
     public boolean replacesOwners() {
-        return true;
-    }
-
-    /** Renews one hold under another owner id. */
-    CompletionStage<Boolean> replace(Renewal renewal) {
-        KeyLayout layout = KeyLayout.of(renewal.owner().mode().kind());
-        List<String> keys = layout.heldKeys(renewal.name());
-        List<String> args = List.of(renewal.owner().text(), renewal.next().text(), millis(renewal.lease()));
-        if (layout != KeyLayout.LOCK)
-            return run(LockScripts.REPLACE_SHARE, keys, args).thenApply(RedisLeaseStore::isYes);
-        // A key that cannot be read says why when it is renewed.
-        return run(LockScripts.REPLACE, keys, args)
-                .thenCompose(reply -> reply.get(0).equals("x")
-                        ? renew(renewal.name(), renewal.next(), renewal.lease())
-                        : CompletableFuture.completedFuture(isYes(reply)));
+        return false;
     }
 
     @Override
@@ -269,15 +256,18 @@ public final class RedisLeaseStore implements LeaseStore {
     @Override
     public CompletionStage<Void> resize(String name, int size) {
         return run(LockScripts.RESIZE, sizedKeys(name), granting(KeyLayout.SEMAPHORE, Integer.toString(size)))
-                .thenAccept(reply -> seenSizes.resized(name, size, reply.get(1)));
+                .thenAccept(reply -> usedSizes.accepted(name, size));
     }
 
     @Override
     public CompletionStage<Permits> permits(String name, int size) {
-        return run(LockScripts.PERMITS, sizedKeys(name), List.of(Integer.toString(size), seenSizes.of(name, size)))
+        return run(
+                        LockScripts.PERMITS,
+                        sizedKeys(name),
+                        List.of(Integer.toString(size), usedSizes.argument(name, size)))
                 .thenApply(reply -> {
                     Permits permits = permits(name, size, reply);
-                    seenSizes.accepted(name, size, reply.get(4));
+                    if (reply.get(3).equals("1")) usedSizes.accepted(name, size);
                     return permits;
                 });
     }

@@ -3,7 +3,7 @@
 -- KEYS[1]  lock     see lock_mint.lua
 -- KEYS[2]  fence    see lock_mint.lua; behind it a script's own keys
 -- ARGV[1]  grant    the number under which the holder was granted the lock: its token without the last eight bits; or '='
---                   and the SHA-1 of each of its owner ids, if it may retain the lock and use the numbers of several grants
+--                   and the SHA-1 of its owner id, if it may retain the lock and use the numbers of several grants
 -- ARGV[2]  work     see work_batch.lua and work_script.lua
 -- ARGV[3]  request  number to give back
 --
@@ -27,7 +27,7 @@
 local fence = redis.call('GET', KEYS[2])
 local holds = fence == ARGV[1] and redis.call('EXISTS', KEYS[1]) == 1
 if string.sub(ARGV[1], 1, 1) == '=' then
-  holds = string.find(ARGV[1], redis.sha1hex(redis.call('GET', KEYS[1]) or ''), 1, true)
+  holds = ARGV[1] == '=' .. redis.sha1hex(redis.call('GET', KEYS[1]) or '')
 end
 if not holds then
   return {0, fence or '0', ARGV[3]}

@@ -8,12 +8,12 @@
 -- ARGV[1]  owner    the id that asks
 -- ARGV[2]  lease    in ms
 -- ARGV[3]  queue    '0' not to queue when busy, else for how many microseconds the owner's callers have waited already, and 1
--- ARGV[4]  seen     see share_size.lua; empty for a read/write lock
+-- ARGV[4]  used     see share_size.lua; empty for a read/write lock
 -- ARGV[5]  counts   1 if PUBSUB counts every subscriber there is, see share_grant.lua
 -- ARGV[6]  request  number to give back
 --
--- returns  {1, grant, sizes, request}   owner holds its place for the full lease; sizes is what to send as seen next time
---          {0, last grant, ms, time, sizes, request} busy; last grant '0' if none is known, ms until the first lease ends, 0 if unknown;
+-- returns  {1, grant, request}          owner holds its place for the full lease
+--          {0, last grant, ms, time, request} busy; last grant '0' if none is known, ms until the first lease ends, 0 if unknown;
 --                                       time is the server's, or -1 as in waiter_front.lua
 --          {3, size, request}           the semaphore never had the size that the owner's mode says, or has become smaller
 --                                       than what it wants; owner is not in the queue
@@ -24,13 +24,9 @@
 
 local owner, lease = ARGV[1], ARGV[2]
 
-local function sizes()
-  return semaphore and sizes_now() or ''
-end
-
 if holds(owner) then
   hold(owner, lease)
-  return {1, mint(), sizes(), ARGV[6]}
+  return {1, mint(), ARGV[6]}
 end
 if semaphore then
   if not accepts_size(tonumber(string.match(owner, '/(%d+)$')), ARGV[4]) then
@@ -50,8 +46,8 @@ if not grant and redis.call('EXISTS', queue) == 0 and admits(owner) then
   grant = grant_to(owner, lease)
 end
 if grant then
-  return {1, grant, sizes(), ARGV[6]}
+  return {1, grant, ARGV[6]}
 end
 -- A waiter whose request had to move the queue cannot rely on the front.
 local slow = ARGV[3] ~= '0' and not has_moved and is_far_back(queue, owner)
-return {0, redis.call('GET', KEYS[2]) or '0', remaining(), slow and '-1' or string.format('%.0f', now), sizes(), ARGV[6]}
+return {0, redis.call('GET', KEYS[2]) or '0', remaining(), slow and '-1' or string.format('%.0f', now), ARGV[6]}

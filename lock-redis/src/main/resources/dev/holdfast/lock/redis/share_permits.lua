@@ -7,11 +7,11 @@
 -- KEYS[4]  queue    see share_grant.lua
 -- KEYS     the last is sizes, see share_size.lua
 -- ARGV[1]  asked    the size that its user knows
--- ARGV[2]  seen     see share_size.lua
+-- ARGV[2]  used     see share_size.lua
 -- ARGV[3]  request  number to give back
 --
--- returns  {size, held, waiting, known, sizes, request}  known is '0' if the semaphore never had the size asked, else '1';
---          sizes is what to send as seen next time, empty if the server has none
+-- returns  {size, held, waiting, known, request}  known is '0' if the semaphore never had the size asked, '' if the server
+--                                                has no size for it, else '1'
 --
 -- One script, because the numbers have to be of one moment. It only reads.
 
@@ -25,11 +25,7 @@ end
 
 local size, first, held = string.match(redis.call('GET', KEYS[3]) or '', '^(%d+) (%d+) (%d+)$')
 -- As accepts_size in share_size.lua.
-local seen_size, seen_first = string.match(ARGV[2], '^(%d+) (%d+)$')
-if seen_size and (not size or seen_first == first and size == first and redis.call('EXISTS', KEYS[#KEYS]) == 0) then
-  size, first = seen_size, seen_first
-end
-local known = not size or seen_size or first == '0' or ARGV[1] == size or ARGV[1] == first
+local known = not size or ARGV[2] == '1' or first == '0' or ARGV[1] == size or ARGV[1] == first
   or string.find(redis.call('GET', KEYS[#KEYS]) or '', ' ' .. ARGV[1] .. ' ', 1, true)
 if redis.call('ZCARD', KEYS[1]) == #gone then
   held = 0
@@ -40,4 +36,4 @@ else
 end
 local sized = size and size ~= '0'
 local waiting = redis.call('ZCARD', KEYS[4])
-return {sized and size or ARGV[1], held, waiting, known and '1' or '0', sized and first ~= '0' and size .. ' ' .. first or '', ARGV[3]}
+return {sized and size or ARGV[1], held, waiting, not known and '0' or sized and first ~= '0' and '1' or '', ARGV[3]}

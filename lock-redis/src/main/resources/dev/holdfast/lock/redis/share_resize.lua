@@ -9,10 +9,10 @@
 -- ARGV[2]  counts   1 if PUBSUB counts every subscriber there is, see share_grant.lua
 -- ARGV[3]  request  number to give back
 --
--- returns  {1, sizes, request}  see sizes_now in share_size.lua
+-- returns  {1, request}
 --
 -- One script, because those who then fit must not be overtaken by who asks at that moment. Repeats do no harm.
 
 resize(tonumber(ARGV[1]))
 grant_queue()
-return {1, sizes_now(), ARGV[3]}
+return {1, ARGV[3]}

@@ -7,7 +7,7 @@
 --          behind each, the oldest first, 100 at most; expires 30 days after the last change or use
 -- ARGV     none of its own
 --
--- returns  nothing; defines accepts_size, resize, sizes_now
+-- returns  nothing; defines accepts_size, resize
 --
 -- A key of its own, because what is in the key size is read by older releases, which know the first and the present one only.
 
@@ -43,28 +43,18 @@ local function resize(wanted)
   save()
 end
 
--- 'SIZE FIRST', or empty if there is no size. A client sends it back with its next request, as seen.
-local function sizes_now()
-  return size == 0 and '' or size .. ' ' .. first
-end
-
--- Whether a client may use the semaphore with the size asked. Seen is empty unless this size was accepted from this client
--- before. Then it is accepted again, and a resize that the server has lost is restored.
-local function accepts_size(asked, seen)
-  local seen_size, seen_first = string.match(seen, '^(%d+) (%d+)$')
-  seen_size, seen_first = tonumber(seen_size), tonumber(seen_first)
+-- Whether a client may use the semaphore with the size asked. Used is '1' if this size was accepted from this client before.
+-- Then it is accepted again, although the server may have lost its data since.
+local function accepts_size(asked, used)
   if first == 0 then
-    size = size ~= 0 and size or seen_size or asked
-    first = seen_first ~= 0 and seen_first or asked
+    size = size ~= 0 and size or asked
+    first = asked
     save()
-  elseif seen_first == first and size == first and seen_size ~= size and redis.call('EXISTS', KEYS[#KEYS]) == 0 then
-    -- A client that missed the resize has come first. A resize back to the first size would have left the key sizes.
-    resize(seen_size)
   end
   if knows_size(asked) then
     return true
-  elseif seen_size then
+  elseif used == '1' then
     remember(asked)
   end
-  return seen_size ~= nil
+  return used == '1'
 end

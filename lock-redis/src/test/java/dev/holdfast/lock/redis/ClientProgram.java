@@ -56,7 +56,11 @@ final class ClientProgram {
     private void run(String[] words) {
         if (words[0].equals("take")) {
             CompletionStage<? extends Lease> lease = acquire(client(0), words[1], words[2]);
-            held.add(lease.toCompletableFuture().orTimeout(30, TimeUnit.SECONDS).join());
+            Lease taken =
+                    lease.toCompletableFuture().orTimeout(30, TimeUnit.SECONDS).join();
+            // As a holder does whose work stops when it is notified.
+            taken.whenLost().thenRun(taken::close);
+            held.add(taken);
         } else {
             for (int i = 0; i < Integer.parseInt(words[1]); i++) held.add(acquire(client(i), words[2], words[3]));
         }

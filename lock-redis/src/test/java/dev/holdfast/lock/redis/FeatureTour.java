@@ -68,7 +68,6 @@ final class FeatureTour {
         RedisLeaseStore store = RedisLeaseStore.over(transport);
         store.subscribe("b", listener()).close();
         passOn(store, Mode.LOCK);
-        replaceOwner(store, Mode.LOCK);
         store.keepNumber("job", Kind.LOCK, LEASE);
         OwnerId c = owner("c", Mode.LOCK);
         OwnerId next = owner("c", Mode.LOCK);
@@ -106,7 +105,6 @@ final class FeatureTour {
         RedisLeaseStore store = RedisLeaseStore.over(transport);
         store.subscribe("b", listener()).close();
         passOn(store, Mode.permits(2, 2));
-        replaceOwner(store, Mode.permits(2, 2));
         OwnerId c = owner("c", Mode.permits(1, 3));
         granted(store.acquire("other", c, LEASE, true));
         join(store.resize("other", 4));
@@ -120,7 +118,6 @@ final class FeatureTour {
         RedisLeaseStore store = RedisLeaseStore.over(transport);
         store.subscribe("b", listener()).close();
         passOn(store, Mode.WRITE);
-        replaceOwner(store, Mode.WRITE);
         OwnerId writer = owner("c", Mode.WRITE);
         OwnerId before = owner("b", Mode.WRITE);
         granted(store.acquire("other", before, LEASE, true));
@@ -139,18 +136,6 @@ final class FeatureTour {
         assertThat(join(store.renew("job", a, LEASE))).isTrue();
         assertThat(join(store.leave("job", a))).isTrue();
         granted(store.acquire("job", b, LEASE, true));
-    }
-
-    /** A holder that has reconnected renews its lease under another id. */
-    private void replaceOwner(RedisLeaseStore store, Mode mode) {
-        OwnerId before = owner("a", mode);
-        OwnerId next = owner("a", mode);
-        granted(store.acquire("kept", before, LEASE, true));
-        assertThat(join(store.renewAll(List.of(new Renewal("kept", before, LEASE, next)))
-                        .get(0)))
-                .isTrue();
-        assertThat(join(store.leave("kept", before))).isFalse();
-        assertThat(join(store.leave("kept", next))).isTrue();
     }
 
     private void useMeetings(RedisTransport transport) {

@@ -74,12 +74,6 @@ class OwnerChecksTest extends ScriptsOnServer {
     }
 
     @Test
-    void itCannotTakeANewOwnerId() {
-        assertThat(store.renewAll(List.of(new Renewal(NAME, former, LONGER, next))))
-                .noneMatch(ScriptsOnServer::join);
-    }
-
-    @Test
     void itCannotRelease() {
         assertThat(leave(former)).isFalse();
         assertThat(store.leaveAll(List.of(new Leave(NAME, former), new Leave("free", former))))

@@ -57,6 +57,19 @@ class RedisClockTest {
         return Long.parseLong(server.command("PTTL", Keys.of("job", "lock")));
     }
 
+    /** To the client it looks as if its VM had been restored from a snapshot with all its clocks. */
+    @Test
+    void aReconnectToAServerWhoseClockRanAheadDisownsTheLease() {
+        try (Locks clone = Locks.on(RedisLeaseStore.over(transport))) {
+            LockLease lease = take(clone, LeaseOptions.defaults().withDuration(Duration.ofHours(1)));
+            server.setClock(Duration.ofMinutes(1));
+            transport.reset();
+            assertThat(join(lease.whenLost())).isEqualTo(LossCause.EXPIRED);
+            lease.close();
+        }
+        assertThat(remaining()).isPositive();
+    }
+
     @Test
     @DisplayName("a server clock set forward by two leases: the loss is reported, and the next token is larger")
     void aServerClockSetForwardEndsTheLease() {

@@ -16,8 +16,6 @@ import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** The scripts of semaphores and read/write locks, which can have several holders. */
 @SuppressWarnings("try") // subscriptions that only have to be there
@@ -187,21 +185,18 @@ class ShareScriptsTest extends ScriptsOnServer {
         join(client.leave(NAME, owner));
     }
 
-    @ParameterizedTest
-    @CsvSource({"8, 2, old", "8, 2, new", "8, 2, restarted", "2, 8, old", "2, 8, new", "2, 8, restarted"})
-    void clientsRestoreAResizeThatTheServerHasLost(int before, int after, String firstToAsk) {
-        RedisLeaseStore other = otherClient();
-        use(store, before);
-        join(other.resize(NAME, after));
-        use(store, before);
+    @Test
+    void aStaleClientDoesNotBringBackARevokedSizeAfterDataLoss() {
+        RedisLeaseStore stale = otherClient();
+        use(store, 8);
+        join(store.resize(NAME, 20));
+        use(stale, 8);
+        join(store.resize(NAME, 8));
         server.command("FLUSHALL");
-        assertThat(permits(before).size()).isEqualTo(after);
-        if (firstToAsk.equals("restarted")) use(otherClient(), before);
-        if (firstToAsk.equals("old")) use(store, before);
-        else use(other, after);
-        assertThat(server.command("GET", SIZE)).isEqualTo(after + " " + before + " 0");
-        use(store, before);
-        use(other, after);
+        use(stale, 8);
+        assertThat(server.command("GET", SIZE)).isEqualTo("8 8 0");
+        use(store, 20);
+        assertThat(permits(20).size()).isEqualTo(8);
         assertThatThrownBy(() -> use(store, 5)).hasRootCauseInstanceOf(SemaphoreSizeException.class);
     }
 
@@ -212,17 +207,5 @@ class ShareScriptsTest extends ScriptsOnServer {
         use(otherClient(), 5);
         assertThat(permits(2).size()).isEqualTo(5);
         use(store, 2);
-    }
-
-    @Test
-    void aClientDoesNotUndoAResizeBackToTheFirstSize() {
-        use(store, 8);
-        join(store.resize(NAME, 2));
-        join(otherClient().resize(NAME, 8));
-        assertThat(permits(8).size()).isEqualTo(8);
-        join(store.resize(NAME, 2));
-        join(otherClient().resize(NAME, 8));
-        use(store, 8);
-        assertThat(server.command("GET", SIZE)).isEqualTo("8 8 0");
     }
 }

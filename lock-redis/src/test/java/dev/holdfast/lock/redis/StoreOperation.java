@@ -1,10 +1,8 @@
 package dev.holdfast.lock.redis;
 
 import dev.holdfast.lock.spi.LeaseStore;
-import dev.holdfast.lock.spi.LeaseStore.Renewal;
 import dev.holdfast.lock.spi.OwnerId;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** What a client can ask of a store for one name. */
@@ -37,13 +35,6 @@ enum StoreOperation {
             return store.renew(name, owner, LEASE);
         }
     },
-    REPLACE {
-        @Override
-        CompletionStage<?> send(LeaseStore store, String name, OwnerId owner, OwnerId next) {
-            return store.renewAll(List.of(new Renewal(name, owner, LEASE, next)))
-                    .get(0);
-        }
-    },
     LEAVE {
         @Override
         CompletionStage<?> send(LeaseStore store, String name, OwnerId owner, OwnerId next) {
@@ -74,7 +65,7 @@ enum StoreOperation {
     abstract CompletionStage<?> send(LeaseStore store, String name, OwnerId owner, OwnerId next);
 
     boolean changesOwner() {
-        return this == REPLACE || this == YIELD;
+        return this == YIELD;
     }
 
     /** @param client its place among the {@link Owners} */

@@ -2,7 +2,6 @@ package dev.holdfast.redis.cluster;
 
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.internal.Futures;
-import dev.holdfast.lock.internal.Gaps;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.ServerTraits;
 import dev.holdfast.redis.connection.Activity;
@@ -29,6 +28,7 @@ final class Node implements CommandConnection {
     private static final long SUSPICION = Duration.ofSeconds(10).toNanos();
 
     private final Address address;
+    private final Activity activity;
     private final TimeSource time;
     private final LazyConnection connection;
     private final LazyConnection askingConnection;
@@ -49,6 +49,7 @@ final class Node implements CommandConnection {
             Duration timeout,
             Runnable onTraitsKnown) {
         this.address = address;
+        this.activity = activity;
         this.time = time;
         this.connection = new LazyConnection(
                 time, timeout, () -> connector.connect(address).thenCompose(opened -> probe(opened, onTraitsKnown)));
@@ -163,7 +164,7 @@ final class Node implements CommandConnection {
 
     private CompletionStage<CommandConnection> probe(CommandConnection opened, Runnable onTraitsKnown) {
         opened.whenReopened(() -> {
-            Gaps.noticed();
+            activity.reconnected();
             evictions.reopened();
         });
         return ServerProbe.probe(address.toString(), opened::command).handle((reported, failure) -> {

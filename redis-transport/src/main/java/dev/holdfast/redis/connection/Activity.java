@@ -9,6 +9,7 @@ import dev.holdfast.redis.Script;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /**
@@ -38,6 +39,7 @@ public final class Activity {
 
     private final TimeSource time;
     private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
+    private final AtomicLong reconnects = new AtomicLong();
     private volatile long lastBurst;
     private volatile long activeUntil;
     private volatile boolean hasIdBlocks;
@@ -61,9 +63,28 @@ public final class Activity {
         if (pause < QUICK_SUCCESSION) activeUntil = now + LINGER;
     }
 
-    /** A connection was reopened, and may lead to another server. */
-    void reconnected() {
+    /** Keeps the transport active for 5 s. */
+    void linger() {
         activeUntil = time.nanos() + LINGER;
+    }
+
+    /** A command connection was reopened: the server may be another one, and this process a clone. Called before any reply. */
+    public void reconnected() {
+        Gaps.noticed();
+        reconnects.incrementAndGet();
+        subscribers.forEach(each -> each.holder.reconnected());
+    }
+
+    void heartbeat() {
+        subscribers.forEach(each -> each.holder.heartbeat());
+    }
+
+    long reconnects() {
+        return reconnects.get();
+    }
+
+    void suspendedBeforeReconnect() {
+        subscribers.forEach(each -> each.holder.suspendedBeforeReconnect());
     }
 
     /**
@@ -104,10 +125,9 @@ public final class Activity {
         return subscribers.stream().anyMatch(each -> isLockClient(each) && each.holder.holds(names));
     }
 
-    /** Has the lock clients revalidate their leases, under the same owner ids. */
+    /** Has the lock clients revalidate their leases. */
     void revalidate() {
-        Gaps.runWithoutGap(
-                () -> subscribers.stream().filter(Activity::isLockClient).forEach(each -> each.resumed.run()));
+        subscribers.stream().filter(Activity::isLockClient).forEach(each -> each.resumed.run());
     }
 
     private static boolean isLockClient(Subscriber subscriber) {

@@ -86,7 +86,7 @@ public final class CheckedPubSub implements PubSubConnection {
         this.commands = commands;
         this.messages = messages;
         this.time = time;
-        this.clock = new ServerClock(time);
+        this.clock = new ServerClock(commands, activity, time);
         this.activity = activity;
         this.timers = new TimerQueue(time);
     }
@@ -251,6 +251,7 @@ public final class CheckedPubSub implements PubSubConnection {
             } else if (reply != null && reply.size() == 3 && reply.get(2).equals(text)) {
                 countsReceivers = reply.get(0).equals("1");
                 outcome.compareAndSet(Outcome.UNKNOWN, Outcome.PUBLISHED);
+                activity.heartbeat();
                 // Questions follow each other, so only one answer is looked at a time.
                 if (clock.hasPassedUs(sent, Long.parseLong(reply.get(1)))) {
                     Gaps.noticed();

@@ -69,11 +69,11 @@ public final class EvictionWatch {
     public void poll(Predicate<String> namesHere) {
         if (pointless || !activity.holds(namesHere)) return;
         if (!policyKnown)
-            info("memory", "maxmemory_policy:", policy -> {
+            info("memory", "maxmemory_policy", policy -> {
                 policyKnown = true;
                 if (policy.filter("noeviction"::equals).isPresent()) pointless = true;
             });
-        info("stats", "evicted_keys:", count -> {
+        info("stats", "evicted_keys", count -> {
             if (count.isEmpty()) pointless = true;
             else compare(Long.parseLong(count.get()));
         });
@@ -82,12 +82,7 @@ public final class EvictionWatch {
     /** Reads one field; empty if the server refuses or omits it. After any other failure the next poll tries again. */
     private void info(String section, String field, Consumer<Optional<String>> value) {
         server.command(List.of("INFO", section)).whenComplete((reply, failure) -> {
-            if (failure == null)
-                value.accept(String.join("\n", reply)
-                        .lines()
-                        .filter(line -> line.startsWith(field))
-                        .map(line -> line.substring(field.length()).strip())
-                        .findFirst());
+            if (failure == null) value.accept(ServerProbe.field(reply, field));
             else if (ServerProbe.isRefusal(failure)) value.accept(Optional.empty());
         });
     }

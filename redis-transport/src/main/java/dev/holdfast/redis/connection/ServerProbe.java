@@ -9,6 +9,7 @@ import dev.holdfast.redis.internal.ErrorReply.Kind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -62,7 +63,7 @@ public final class ServerProbe {
             String server, Function<List<String>, CompletionStage<List<String>>> send, Consumer<String> warnings) {
         return send.apply(List.of("INFO", "memory")).handle((info, failure) -> {
             String policy = failure == null
-                    ? policy(String.join("\n", info))
+                    ? policy(field(info, "maxmemory_policy").orElse(""))
                     : isRefusal(failure)
                             ? "is not known: " + Futures.cause(failure).getMessage()
                             : "";
@@ -115,15 +116,20 @@ public final class ServerProbe {
 
     /** Valkey also reports the Redis version it is compatible with, and has its own name for the mode. */
     private static ServerTraits ofInfo(List<String> info) {
-        Map<String, String> fields = new HashMap<>();
-        for (String line : String.join("\n", info).split("\\R")) {
-            int colon = line.indexOf(':');
-            if (colon > 0)
-                fields.put(line.substring(0, colon), line.substring(colon + 1).strip());
-        }
         return traits(
-                fields.getOrDefault("valkey_version", fields.get("redis_version")),
-                fields.getOrDefault("server_mode", fields.get("redis_mode")));
+                field(info, "valkey_version")
+                        .or(() -> field(info, "redis_version"))
+                        .orElse(null),
+                field(info, "server_mode").or(() -> field(info, "redis_mode")).orElse(null));
+    }
+
+    /** One field of a reply to INFO. */
+    static Optional<String> field(List<String> info, String name) {
+        return String.join("\n", info)
+                .lines()
+                .filter(line -> line.startsWith(name + ":"))
+                .map(line -> line.substring(name.length() + 1).strip())
+                .findFirst();
     }
 
     private static ServerTraits traits(@Nullable String version, @Nullable String mode) {
@@ -141,12 +147,7 @@ public final class ServerProbe {
     }
 
     /** What is wrong with the policy; empty if nothing is. */
-    private static String policy(String info) {
-        String policy = info.lines()
-                .filter(line -> line.startsWith("maxmemory_policy:"))
-                .map(line -> line.substring(line.indexOf(':') + 1).strip())
-                .findFirst()
-                .orElse("");
+    private static String policy(String policy) {
         if (policy.equals("noeviction")) return "";
         // Services that hide the policy are those that evict by default.
         return policy.isEmpty() ? "is not known: INFO does not say" : "is " + policy;

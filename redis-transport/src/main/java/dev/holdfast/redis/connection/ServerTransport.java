@@ -2,7 +2,6 @@ package dev.holdfast.redis.connection;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.ConnectionStatus;
-import dev.holdfast.lock.internal.Gaps;
 import dev.holdfast.lock.spi.Copies;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
@@ -75,9 +74,9 @@ public final class ServerTransport implements RedisTransport {
 
     /** The server may have been replaced by one of another version. */
     private void reopened() {
-        Gaps.noticed();
-        role.reopened();
         activity.reconnected();
+        activity.linger();
+        role.reopened();
         evictions.reopened();
         pubSub.checkNow();
         Set<String> found = ConcurrentHashMap.newKeySet();

@@ -8,7 +8,6 @@ import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.DelayedCommands;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
-import dev.holdfast.lock.internal.Gaps;
 import dev.holdfast.lock.spi.Copies;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
@@ -430,7 +429,7 @@ public final class PrimaryTransport implements RedisTransport {
 
     /** Returns false, and closes the connections, if another server is the primary by now. */
     private boolean startServing(PrimaryConnection server) {
-        Gaps.noticed();
+        activity.reconnected();
         boolean accepted;
         lock.lock();
         try {

@@ -13,8 +13,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Connections for commands and for messages whose servers, and their counts, are up to the test. */
 class CheckedPubSubTest {
@@ -33,10 +36,22 @@ class CheckedPubSubTest {
     private boolean holds = true;
     private String serverOfCommands = "one";
     private String count = "1";
+    private int suspensions;
+    private String runId = "first";
     private Duration serverAhead = Duration.ZERO;
 
     CheckedPubSubTest() {
-        LeaseHolder holder = names -> holds;
+        LeaseHolder holder = new LeaseHolder() {
+            @Override
+            public boolean holds(Predicate<String> names) {
+                return holds;
+            }
+
+            @Override
+            public void suspendedBeforeReconnect() {
+                suspensions++;
+            }
+        };
         activity.track(CHANNEL, holder.onResumed(() -> {}), () -> {});
         commands.whenReopened(checked::checkNow);
     }
@@ -59,7 +74,7 @@ class CheckedPubSubTest {
 
         @Override
         public CompletionStage<List<String>> command(List<String> parts) {
-            return CompletableFuture.completedFuture(List.of("maxmemory_policy:noeviction"));
+            return CompletableFuture.completedFuture(List.of("maxmemory_policy:noeviction", "run_id:" + runId));
         }
 
         @Override
@@ -227,6 +242,26 @@ class CheckedPubSubTest {
         serverAhead = Duration.ofHours(-1);
         time.advance(Duration.ofMinutes(1));
         assertThat(gaps).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "10, true, first, 1",
+        "10, false, first, 0", // a clock step
+        "10, true, second, 0", // a failover to a server with another clock
+        "1, true, first, 0"
+    })
+    void onlyAReconnectToTheSameServerWithItsClockAheadIsASuspension(
+            int secondsAhead, boolean reconnects, String nextRunId, int expected) {
+        subscribe();
+        time.advance(LONG);
+        serverAhead = Duration.ofSeconds(secondsAhead);
+        runId = nextRunId;
+        if (reconnects) activity.reconnected();
+        time.advance(LONG);
+        activity.reconnected();
+        time.advance(LONG);
+        assertThat(suspensions).isEqualTo(expected);
     }
 
     @Test

@@ -1,0 +1,30 @@
+package dev.holdfast.lock.engine;
+
+import org.jspecify.annotations.Nullable;
+
+/** The thread that made a blocking acquisition. While it lives, it may be working under the lease. Thread-safe. */
+final class Acquirer {
+
+    /** The work may run on any thread, so this one never ends. */
+    static final Acquirer ASYNCHRONOUS = new Acquirer(null);
+
+    /** 0 for {@link #ASYNCHRONOUS}. */
+    final long threadId;
+
+    final String threadName;
+
+    /** Cleared once the thread has ended: its task may refer to the lease, which could then never be garbage-collected. */
+    private volatile @Nullable Thread thread;
+
+    Acquirer(@Nullable Thread thread) {
+        this.thread = thread;
+        this.threadId = thread == null ? 0 : thread.getId();
+        this.threadName = thread == null ? "" : thread.getName();
+    }
+
+    boolean hasEnded() {
+        Thread known = thread;
+        if (known != null && !known.isAlive()) thread = null;
+        return thread == null && this != ASYNCHRONOUS;
+    }
+}
