@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * A client, and the guarded calls that run on it.
  *
  * <p>An application may end while some of them still run: on threads of their own, or for longer than Spring waits. If the
- * client closed then, it would release their locks, and the next instance would start the same work beside them. So it
+ * client closed then, their leases would expire, and the next instance would start the same work beside them. So it
  * closes when the last of them has ended. If the process ends first, their leases end by themselves.
  */
 final class GuardedClient {
@@ -29,7 +29,7 @@ final class GuardedClient {
     /** By what is the same for a client and for Spring's proxies of it. */
     private static final Map<Locks, GuardedClient> ALL = Collections.synchronizedMap(new WeakHashMap<>());
 
-    /** Weak: a result that nobody can complete any more must not keep its lease, which would then be renewed for ever. */
+    /** Weak: a result that nobody can complete any more must not keep the client open. */
     private final Set<WeakReference<SharedLease>> running = ConcurrentHashMap.newKeySet();
 
     private final SemaphoreSizes sizes = new SemaphoreSizes();

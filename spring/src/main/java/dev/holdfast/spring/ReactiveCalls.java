@@ -133,8 +133,13 @@ final class ReactiveCalls {
             if (entry.demand().mayBeLost()) return running;
             lost = entry.lost();
             // The work is cancelled, and a transaction within it rolled back. Its subscriber gets the reason.
-            return running.takeUntilOther(Mono.fromFuture(lost, true).doOnNext(reason -> stopped = true))
+            return running.takeUntilOther(Mono.fromFuture(lost, true).doOnNext(reason -> stop()))
                     .concatWith(Flux.defer(() -> stopped ? Flux.error(lost.join()) : Flux.empty()));
+        }
+
+        private void stop() {
+            stopped = true;
+            entry.holds().values().forEach(SharedLease::leaveToExpireIfLost);
         }
 
         @SuppressWarnings("FutureReturnValueIgnored") // Its failure was that of the subscription.

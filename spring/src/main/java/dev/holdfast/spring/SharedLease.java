@@ -6,6 +6,7 @@ import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.MultiLease;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.internal.EngineLease;
 import java.lang.System.Logger.Level;
 import java.lang.ref.WeakReference;
 import java.util.concurrent.CompletionStage;
@@ -26,6 +27,7 @@ final class SharedLease {
     private final AtomicInteger calls;
     private final WeakReference<SharedLease> reference = new WeakReference<>(this);
     private volatile boolean lost;
+    private volatile boolean leftToExpire;
 
     /** @param names how many names the lease has */
     SharedLease(Demand demand, Lease lease, int names) {
@@ -39,11 +41,6 @@ final class SharedLease {
         return reference;
     }
 
-    /** Whether this name, one of those of the lease, is certainly held. */
-    boolean isHeld(Subject subject) {
-        return calls.get() > 0 && part(subject).isHeld();
-    }
-
     /** The lease of one lock. */
     LockLease lock(Subject subject) {
         return (LockLease) part(subject);
@@ -55,7 +52,7 @@ final class SharedLease {
 
     /** Joins a nested call. False if the lease was lost or released: the call then has to acquire one of its own. */
     boolean enter(Subject subject) {
-        return isHeld(subject) && calls.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
+        return !EngineLease.hasEnded(part(subject)) && calls.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
     }
 
     /** Blocks for the release, if this was the last call. */
@@ -65,7 +62,17 @@ final class SharedLease {
 
     /** As {@link #leave}, for threads that must not block. */
     void leaveAsync() {
-        if (calls.decrementAndGet() == 0) lease.releaseAsync().thenAccept(this::left);
+        if (calls.decrementAndGet() != 0) return;
+        if (leftToExpire) left(ReleaseOutcome.LOST);
+        else lease.releaseAsync().thenAccept(this::left);
+    }
+
+    /**
+     * The work was cancelled and may still run, so a lost lease is not released: Redis may still have it. A lease of several
+     * locks is released anyway, or its other locks would be renewed for ever.
+     */
+    void leaveToExpireIfLost() {
+        leftToExpire = lease instanceof EngineLease single && single.hasEnded();
     }
 
     private void left(ReleaseOutcome outcome) {

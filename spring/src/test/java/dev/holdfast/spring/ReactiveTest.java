@@ -145,7 +145,7 @@ class ReactiveTest {
         }
     }
 
-    /** The lease is no longer renewed then: the client sees that nobody can release it any more. */
+    /** Such a call no longer delays the closing of the client. */
     @Test
     @SuppressWarnings("FutureReturnValueIgnored") // the future never completes
     void aResultThatNobodyCanCompleteKeepsNoLease() {

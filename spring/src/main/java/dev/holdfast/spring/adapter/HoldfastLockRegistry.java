@@ -4,6 +4,7 @@ import dev.holdfast.Holdfast;
 import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.ReleaseOutcome;
+import dev.holdfast.lock.internal.EngineLease;
 import dev.holdfast.lock.internal.HoldTable;
 import dev.holdfast.lock.spi.Check;
 import java.time.Duration;
@@ -165,12 +166,12 @@ public final class HoldfastLockRegistry
         }
 
         boolean isHeld() {
-            return limit == null ? lease.isHeld() : limit.isHeld();
+            return limit == null ? !EngineLease.hasEnded(lease) : limit.isHeld();
         }
 
         /** Returns false if the lock has expired. A lock without a TTL stays with the watchdog. */
         boolean restart(Duration ttl) {
-            return limit == null ? lease.isHeld() : limit.extend(atMost(ttl));
+            return limit == null ? isHeld() : limit.extend(atMost(ttl));
         }
 
         /** As {@link #restart}, but the outer call keeps the time that it has left. */

@@ -73,7 +73,7 @@ final class LimitedLease {
     }
 
     boolean isHeld() {
-        return remaining().compareTo(Duration.ZERO) > 0 && lease.isHeld();
+        return remaining().compareTo(Duration.ZERO) > 0 && !EngineLease.hasEnded(lease);
     }
 
     /** The time until the end; zero or negative after it. */
@@ -92,10 +92,7 @@ final class LimitedLease {
      * @return false if the lease had ended already
      */
     boolean extend(Duration limit) {
-        if (!isHeld()) {
-            release();
-            return false;
-        }
+        if (!isHeld()) return false;
         long now = TIME.nanos();
         boolean renews = lease.remaining().compareTo(limit) < 0;
         try {
@@ -171,7 +168,7 @@ final class LimitedLease {
                 if (failure == null) {
                     renewedAt = Math.max(renewedAt, sent);
                     schedule();
-                } else if (lease.isHeld()) {
+                } else if (!EngineLease.hasEnded(lease)) {
                     timer = TIME.schedule(duration / 10, this::renew);
                 } else {
                     ended = true;
