@@ -82,9 +82,11 @@
          Asynchronous stages use the common pool only where it has two threads at the least. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.util.concurrent.ForkJoinPool.common.parallelism=3</argLine>
     <!-- Tests with these tags have profiles. -->
-    <excludedGroups>topology,containers,demo</excludedGroups>
+    <excludedGroups>topology,containers,demo,scenarios</excludedGroups>
     <!-- What the profile clients repeats in a module. -->
     <holdfast.client.tests>None</holdfast.client.tests>
+    <!-- Which scenarios tools/check runs beside Redisson. -->
+    <holdfast.scenarios>gate</holdfast.scenarios>
 
     <!-- Versions that stand in several places. All others are below, or in the one module that needs the library. -->
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
@@ -456,7 +458,7 @@
       </build>
     </profile>
     <profile>
-      <!-- The part of the profiles topologies and demo that the gate runs. -->
+      <!-- The part of the profiles topologies, scenarios and demo that the gate runs. -->
       <id>gate</id>
       <properties>
         <groups>gate</groups>
@@ -471,6 +473,16 @@
         <groups>topology</groups>
         <excludedGroups>none</excludedGroups>
         <holdfast.forks>1</holdfast.forks>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Holdfast beside Redisson under faults: all scenarios, or those that holdfast.scenarios selects. -->
+      <id>scenarios</id>
+      <properties>
+        <groups>scenarios</groups>
+        <excludedGroups>none</excludedGroups>
+        <holdfast.forks>1</holdfast.forks>
+        <holdfast.scenarios>*</holdfast.scenarios>
       </properties>
     </profile>
     <profile>

@@ -15,7 +15,7 @@ concurrency:
 jobs:
   verify:
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: 50
     strategy:
       fail-fast: false
       matrix:
@@ -39,3 +39,4 @@ jobs:
             **/target/surefire-reports
             **/target/test-*.log
             target/check
+            tools/check/target/scenarios

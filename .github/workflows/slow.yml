@@ -20,6 +20,7 @@ jobs:
       matrix:
         tests:
           - mvn verify -Ptopologies
+          - mvn test -Pscenarios -pl tools/check -am
           - mvn verify -Pcontainers
           - mvn verify -Pdemo
           - mvn verify -Pepoll

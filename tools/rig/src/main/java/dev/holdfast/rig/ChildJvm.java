@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -56,10 +57,21 @@ public final class ChildJvm implements AutoCloseable {
      */
     public static ChildJvm start(@Nullable Path log, List<String> options, Class<?> main, String... arguments)
             throws IOException {
+        return start(log, Map.of(), options, main, arguments);
+    }
+
+    /** As above, with additional environment variables. */
+    public static ChildJvm start(
+            @Nullable Path log,
+            Map<String, String> environment,
+            List<String> options,
+            Class<?> main,
+            String... arguments)
+            throws IOException {
         List<String> command = new ArrayList<>(options);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
         command.addAll(List.of(arguments));
-        return start(log, command);
+        return launch(log, environment, command);
     }
 
     /**
@@ -69,10 +81,16 @@ public final class ChildJvm implements AutoCloseable {
      * @param command all that follows {@code java} on the command line
      */
     public static ChildJvm start(@Nullable Path log, List<String> command) throws IOException {
+        return launch(log, Map.of(), command);
+    }
+
+    private static ChildJvm launch(@Nullable Path log, Map<String, String> environment, List<String> command)
+            throws IOException {
         List<String> all = new ArrayList<>();
         all.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         all.addAll(command);
         ProcessBuilder builder = new ProcessBuilder(all);
+        builder.environment().putAll(environment);
         if (log == null) builder.redirectErrorStream(true);
         else builder.redirectError(log.toFile());
         return new ChildJvm(builder.start(), log);

@@ -55,6 +55,11 @@ public final class ServerClock {
         return new ServerProcess(program, environment);
     }
 
+    /** The environment variables that give this clock to another process, such as a {@link ChildJvm}. */
+    public Map<String, String> environment() {
+        return environment;
+    }
+
     /** Sets the wall clock to the right time plus {@code ahead}, which may be negative. */
     public void set(Duration ahead) {
         offset.putLong(0, ahead.toNanos() / 1000);

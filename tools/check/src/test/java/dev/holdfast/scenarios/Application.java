@@ -1,0 +1,30 @@
+package dev.holdfast.scenarios;
+
+import dev.holdfast.scenarios.Scenario.Connection;
+import dev.holdfast.scenarios.Scenario.Primitive;
+import java.util.concurrent.CompletableFuture;
+
+/** A process with clients. All calls on one name run in order on one thread, because an {@code RLock} belongs to a thread. */
+interface Application {
+
+    enum Operation {
+        /** Connects the client, unless it is connected. */
+        CONNECT,
+        /** Initializes the primitive, if its library requires that. */
+        CREATE,
+        ACQUIRE,
+        /** Returns 1 if acquired, otherwise 0. */
+        TRY_ACQUIRE,
+        /** Returns 0 if the lease had been lost, otherwise 1. */
+        RELEASE,
+        INCREMENT,
+        GET
+    }
+
+    /** Calls with the same {@code group} and {@code connection} share a client. */
+    record Call(String group, Connection connection, Operation operation, Primitive primitive, String name) {}
+
+    CompletableFuture<Long> submit(Call call);
+
+    void close();
+}

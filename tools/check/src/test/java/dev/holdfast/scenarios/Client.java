@@ -1,0 +1,12 @@
+package dev.holdfast.scenarios;
+
+import dev.holdfast.scenarios.Application.Call;
+
+/** Either library, with default options. Thread-safe. */
+interface Client {
+
+    /** Blocks for as long as the library does. */
+    long execute(Call call) throws InterruptedException;
+
+    void close();
+}

@@ -1,0 +1,267 @@
+package dev.holdfast.scenarios;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.awaitility.Awaitility.await;
+
+import dev.holdfast.rig.Cluster;
+import dev.holdfast.rig.LocalRedis;
+import dev.holdfast.rig.Sentinels;
+import dev.holdfast.rig.ServerClock;
+import io.lettuce.core.cluster.SlotHash;
+import java.io.IOException;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.stream.Stream;
+
+/** The servers and applications of one event, and the fault that it injects. */
+final class Deployment {
+
+    /** Long enough that a busy machine causes no failover by itself. */
+    private static final Duration FAILURE_DETECTION = Duration.ofSeconds(3);
+
+    /** Injects the fault, calls {@code begun}, and returns when the servers are available again. */
+    interface Fault {
+        void inject(Runnable begun) throws Exception;
+    }
+
+    private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+
+    /** The clients under test. */
+    Application subjects;
+
+    /** Their competitors, which are spared the faults of the subjects' network and process. */
+    Application rivals;
+
+    /** Starts everything that the event needs. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the resets end with their timer
+    Fault start(Event event) throws IOException {
+        return switch (event) {
+            case STALL -> {
+                LocalRedis server = connected(server());
+                yield begun -> {
+                    server.freeze();
+                    begun.run();
+                    SECONDS.sleep(6);
+                    server.thaw();
+                };
+            }
+            case SHORT_RESTART -> restart(Duration.ofMillis(500));
+            case RESTART -> restart(Duration.ofSeconds(20));
+            case SLOW_LINK -> {
+                Network network = network();
+                yield lasting(() -> network.delay(Duration.ofMillis(2500)));
+            }
+            case RESETS -> {
+                LocalRedis server = serverWithUser();
+                ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+                resources.push(timer::shutdownNow);
+                Runnable reset = () -> server.command("CLIENT", "KILL", "USER", "app");
+                yield lasting(() -> timer.scheduleWithFixedDelay(reset, 0, 1, SECONDS));
+            }
+            case SILENT_DROP -> lasting(network()::dropSilently);
+            case MOVED_ENDPOINT -> movedEndpoint();
+            case SENTINEL_FAILOVER, SENTINEL_KILL, SENTINEL_HANG -> sentinelFailover(event);
+            case CLUSTER_KILL, CLUSTER_HANG -> clusterFailover(event);
+            case PASSWORD_CHANGE -> {
+                LocalRedis server = serverWithUser();
+                yield lasting(() -> ok(server, "ACL", "SETUSER", "app", "<old", ">new"));
+            }
+            case MAXCLIENTS -> {
+                LocalRedis server = connected(server());
+                yield lasting(() -> ok(server, "CONFIG", "SET", "maxclients", "1"));
+            }
+            case GC_PAUSE -> {
+                ChildApplication child = child(event, Map.of());
+                yield begun -> {
+                    child.jvm.freeze();
+                    begun.run();
+                    SECONDS.sleep(10);
+                    child.jvm.resume();
+                };
+            }
+            case CLOCK_STEP -> {
+                ServerClock clock = ServerClock.create();
+                child(event, clock.environment());
+                yield lasting(() -> clock.set(Duration.ofSeconds(60)));
+            }
+            case SHUTDOWN -> {
+                String uri = server().uri();
+                LocalApplication leaving = new LocalApplication(uri);
+                connect(leaving, uri);
+                yield begun -> {
+                    leaving.beginShutdown();
+                    SECONDS.sleep(5);
+                    begun.run();
+                };
+            }
+        };
+    }
+
+    /** A name with this prefix. On a cluster, it belongs to the primary that fails. */
+    static String name(String prefix) {
+        return Stream.iterate(0, i -> i + 1)
+                .map(i -> prefix + "/" + i)
+                .filter(name -> SlotHash.getSlot(name) < SlotHash.SLOT_COUNT / 3)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** A fault that is never repaired: all further steps run under it. */
+    private static Fault lasting(Runnable change) {
+        return begun -> {
+            change.run();
+            begun.run();
+        };
+    }
+
+    private Fault restart(Duration downtime) {
+        LocalRedis server = connected(server("--appendonly", "yes", "--appendfsync", "no"));
+        return begun -> {
+            server.kill();
+            begun.run();
+            keepDown(server, downtime);
+            server.restart();
+        };
+    }
+
+    /** As at a hosted service: the old primary acknowledges writes for a moment after the promotion. */
+    private Fault movedEndpoint() {
+        LocalRedis primary = server();
+        LocalRedis replica = server("--replicaof", primary.host(), Integer.toString(primary.port()));
+        until(() -> replica.command("ROLE").contains("connected"));
+        connected(primary);
+        return begun -> {
+            ok(replica, "REPLICAOF", "NO", "ONE");
+            begun.run();
+            MILLISECONDS.sleep(500);
+            primary.kill();
+            keepDown(primary, Duration.ofMillis(500));
+            ok(replica, "CONFIG", "SET", "port", Integer.toString(primary.port()));
+        };
+    }
+
+    private Fault sentinelFailover(Event event) {
+        Sentinels<LocalRedis> group = own(new Sentinels<>("main"));
+        group.form(LocalRedis::startProcess, LocalRedis::startSentinel, FAILURE_DETECTION);
+        connect(new LocalApplication(group.uri()), group.uri());
+        return begun -> {
+            LocalRedis primary = group.primary();
+            switch (event) {
+                case SENTINEL_HANG -> group.freeze(primary);
+                case SENTINEL_KILL -> {
+                    primary.kill();
+                    reservePort(primary);
+                }
+                default -> {
+                    ok(group.sentinels().get(0), "SENTINEL", "FAILOVER", "main");
+                    until(() -> group.servers().stream()
+                            .anyMatch(each ->
+                                    each != primary && each.command("ROLE").startsWith("master")));
+                }
+            }
+            begun.run();
+            group.awaitFailoverFrom(primary);
+            group.awaitHealthy();
+        };
+    }
+
+    private Fault clusterFailover(Event event) {
+        Cluster<LocalRedis> cluster = own(new Cluster<>(LocalRedis::startProcess));
+        cluster.form(3, 0);
+        LocalRedis primary = cluster.primaryOf(0);
+        cluster.addReplica(primary);
+        for (LocalRedis node : cluster.servers())
+            ok(node, "CONFIG", "SET", "cluster-node-timeout", Long.toString(FAILURE_DETECTION.toMillis()));
+        connect(new LocalApplication(cluster.uri()), cluster.uri());
+        return begun -> {
+            if (event == Event.CLUSTER_HANG) cluster.freeze(primary);
+            else {
+                cluster.kill(primary);
+                reservePort(primary);
+            }
+            begun.run();
+            cluster.awaitFailoverFrom(primary, 0);
+            cluster.awaitHealthy();
+        };
+    }
+
+    private LocalRedis server(String... settings) {
+        return own(LocalRedis.startProcess(settings));
+    }
+
+    private LocalRedis connected(LocalRedis server) {
+        connect(new LocalApplication(server.uri()), server.uri());
+        return server;
+    }
+
+    /** The subjects log in as the user "app", and the rivals as the default user. */
+    private LocalRedis serverWithUser() {
+        LocalRedis server = server();
+        ok(server, "ACL", "SETUSER", "app", "on", ">old", "~*", "&*", "+@all");
+        connect(new LocalApplication(server.uri().replace("//", "//app:old@")), server.uri());
+        return server;
+    }
+
+    private Network network() {
+        LocalRedis server = server();
+        Network network = own(new Network(server));
+        connect(new LocalApplication(network.uri()), server.uri());
+        return network;
+    }
+
+    private ChildApplication child(Event event, Map<String, String> environment) throws IOException {
+        String uri = server().uri();
+        ChildApplication child = new ChildApplication(uri, environment, Report.file(Scenario.label(event) + ".log"));
+        connect(child, uri);
+        return child;
+    }
+
+    private void connect(Application application, String rivalUri) {
+        subjects = application;
+        rivals = new LocalApplication(rivalUri);
+        resources.push(subjects::close);
+        resources.push(rivals::close);
+    }
+
+    private void keepDown(LocalRedis killed, Duration downtime) throws IOException, InterruptedException {
+        Socket port = reservePort(killed);
+        MILLISECONDS.sleep(downtime.toMillis());
+        port.close();
+    }
+
+    /** Keeps the server of a concurrent event off the port of a killed one. Connections are still refused. */
+    private Socket reservePort(LocalRedis killed) throws IOException {
+        Socket socket = own(new Socket());
+        socket.setReuseAddress(true);
+        socket.bind(killed.address());
+        return socket;
+    }
+
+    private <T extends AutoCloseable> T own(T resource) {
+        resources.push(resource);
+        return resource;
+    }
+
+    private static void until(Callable<Boolean> condition) {
+        await().dontCatchUncaughtExceptions()
+                .pollInterval(20, MILLISECONDS)
+                .atMost(60, SECONDS)
+                .until(condition);
+    }
+
+    private static void ok(LocalRedis server, String... command) {
+        String reply = server.command(command);
+        if (!reply.equals("OK")) throw new IllegalStateException(String.join(" ", command) + ": " + reply);
+    }
+
+    void close() throws Exception {
+        while (!resources.isEmpty()) resources.pop().close();
+    }
+}

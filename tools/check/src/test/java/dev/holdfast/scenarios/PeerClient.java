@@ -1,0 +1,87 @@
+package dev.holdfast.scenarios;
+
+import dev.holdfast.scenarios.Application.Call;
+import dev.holdfast.scenarios.Scenario.Primitive;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.redisson.Redisson;
+import org.redisson.api.RLock;
+import org.redisson.api.RPermitExpirableSemaphore;
+import org.redisson.api.RedissonClient;
+import org.redisson.config.Config;
+
+/** Redisson's own primitives. {@code RLock} stands for both kinds of lock. A permit has no watchdog, so it gets no TTL. */
+final class PeerClient implements Client {
+
+    private final RedissonClient redisson;
+    private final Map<String, String> permits = new ConcurrentHashMap<>();
+
+    PeerClient(String uri) {
+        redisson = Redisson.create(config(uri));
+    }
+
+    /** Default timeouts, retries and pools, but fewer threads. */
+    static Config config(String uri) {
+        Config config = new Config().setThreads(2).setNettyThreads(2);
+        if (uri.startsWith("redis-sentinel:"))
+            config.useSentinelServers()
+                    .setMasterName(uri.substring(uri.indexOf('#') + 1))
+                    .setSentinelAddresses(nodes(uri));
+        else if (isCluster(uri)) config.useClusterServers().setNodeAddresses(nodes(uri));
+        else config.useSingleServer().setAddress(uri);
+        return config;
+    }
+
+    static boolean isCluster(String uri) {
+        return uri.startsWith("redis:") && uri.contains(",");
+    }
+
+    /** One URI for each host of a URI that lists several. */
+    static List<String> nodes(String uri) {
+        return Stream.of(uri.split("/", -1)[2].split(",", -1))
+                .map(node -> "redis://" + node)
+                .toList();
+    }
+
+    @Override
+    public long execute(Call call) throws InterruptedException {
+        String name = call.name();
+        boolean isPermit = call.primitive() == Primitive.SEMAPHORE;
+        RLock lock = redisson.getLock(name);
+        RPermitExpirableSemaphore semaphore = redisson.getPermitExpirableSemaphore(name);
+        return switch (call.operation()) {
+            case CONNECT -> 1;
+            case CREATE -> isPermit && semaphore.trySetPermits(1) ? 1 : 0;
+            case ACQUIRE -> {
+                if (isPermit) permits.put(name, semaphore.acquire());
+                else lock.lockInterruptibly();
+                yield 1;
+            }
+            case TRY_ACQUIRE -> (isPermit ? keep(name, semaphore.tryAcquire()) : lock.tryLock()) ? 1 : 0;
+            case RELEASE -> (isPermit ? semaphore.tryRelease(permits.remove(name)) : unlock(lock)) ? 1 : 0;
+            case INCREMENT -> redisson.getAtomicLong(name).incrementAndGet();
+            case GET -> redisson.getAtomicLong(name).get();
+        };
+    }
+
+    private boolean keep(String name, String permit) {
+        if (permit != null) permits.put(name, permit);
+        return permit != null;
+    }
+
+    private static boolean unlock(RLock lock) {
+        try {
+            lock.unlock();
+            return true;
+        } catch (IllegalMonitorStateException notHeld) {
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        redisson.shutdown();
+    }
+}

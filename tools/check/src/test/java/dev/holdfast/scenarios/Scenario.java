@@ -1,0 +1,123 @@
+package dev.holdfast.scenarios;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** One row of the table. Its name is {@code event/state/connection/primitive}, such as {@code stall/holding/jedis/lock}. */
+record Scenario(Event event, State state, Connection connection, Primitive primitive) {
+
+    /** What the client does when the event occurs. {@link Trial} has the steps. */
+    enum State {
+        /** Holds from before the event until more than a lease later. */
+        HOLDING,
+        /** Waits in {@code acquire()} for a rival, which releases after the event. */
+        WAITING,
+        /** Releases as soon as the event has begun. */
+        RELEASING,
+        /** Calls {@code tryAcquire()} on a free name, or increments, as soon as the event has begun. */
+        CALLING,
+        /** Takes turns with a rival, or increments, throughout the event. */
+        BUSY,
+        /** Makes one call long before the event, and the next one after it. */
+        IDLE,
+        /** Connects long before the event, and makes its first call after it. */
+        FIRST_CALL
+    }
+
+    enum Connection {
+        BUILT_IN,
+        OWN_LETTUCE,
+        JEDIS,
+        REDISSON,
+        /** Not Holdfast, but Redisson's own primitives. */
+        PEER
+    }
+
+    enum Primitive {
+        LOCK,
+        PLAIN_LOCK,
+        SEMAPHORE,
+        COUNTER
+    }
+
+    /** What a {@link Witness} records. */
+    enum Harm {
+        SECOND_HOLDER,
+        LOST_LEASE,
+        FAILED_CALL,
+        /** An increment failed with the warning that it may have counted. */
+        UNKNOWN_INCREMENT,
+        WRONG_COUNT,
+        BLOCKED_LOCK
+    }
+
+    /** All combinations that make sense, for Holdfast. */
+    static List<Scenario> all() {
+        List<Scenario> all = new ArrayList<>();
+        for (Event event : Event.values())
+            for (State state : State.values())
+                for (Connection connection : EnumSet.complementOf(EnumSet.of(Connection.PEER)))
+                    for (Primitive primitive : Primitive.values())
+                        all.add(new Scenario(event, state, connection, primitive));
+        return all.stream().filter(Scenario::makesSense).toList();
+    }
+
+    /**
+     * The scenarios that match any of the patterns. A pattern is a name in which each part may be {@code *} or have
+     * alternatives, as in {@code stall/holding|waiting}. Omitted parts match everything.
+     */
+    static List<Scenario> matching(List<String> patterns) {
+        List<Scenario> all = all();
+        return patterns.stream()
+                .flatMap(pattern -> {
+                    Pattern regex =
+                            Pattern.compile("(" + pattern.replace("/", ")/(").replace("*", "[^/]*") + ")(/.*)?");
+                    List<Scenario> found = all.stream()
+                            .filter(each -> regex.matcher(each.toString()).matches())
+                            .toList();
+                    if (found.isEmpty()) throw new IllegalArgumentException("no scenario matches " + pattern);
+                    return found.stream();
+                })
+                .distinct()
+                .toList();
+    }
+
+    private boolean makesSense() {
+        boolean needsLease = state == State.HOLDING || state == State.WAITING || state == State.RELEASING;
+        if (primitive == Primitive.COUNTER && needsLease) return false;
+        // A closed client renews nothing and accepts no calls. Its worker can only finish.
+        return event != Event.SHUTDOWN || state == State.RELEASING;
+    }
+
+    /** The harm that the event does to any client, Redisson included. It is reported, but does not fail the test. */
+    Set<Harm> unavoidable() {
+        if (event == Event.SHUTDOWN) return EnumSet.of(Harm.LOST_LEASE, Harm.FAILED_CALL, Harm.BLOCKED_LOCK);
+        Set<Harm> harms = EnumSet.noneOf(Harm.class);
+        // Resets go on until the end, so they can hit any call.
+        if (state != State.CALLING && state != State.BUSY && event != Event.RESETS) return harms;
+        if (event.outlastsRetries()) harms.add(Harm.FAILED_CALL);
+        // An increment without a reply either fails, or is resent and may count twice.
+        if (event.losesReplies()) harms.add(Harm.UNKNOWN_INCREMENT);
+        if (event.losesWrites()) harms.addAll(List.of(Harm.LOST_LEASE, Harm.WRONG_COUNT));
+        return harms;
+    }
+
+    /** The same steps with Redisson's own primitive. */
+    Scenario peer() {
+        return new Scenario(
+                event, state, Connection.PEER, primitive == Primitive.PLAIN_LOCK ? Primitive.LOCK : primitive);
+    }
+
+    static String label(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    @Override
+    public String toString() {
+        return String.join("/", label(event), label(state), label(connection), label(primitive));
+    }
+}

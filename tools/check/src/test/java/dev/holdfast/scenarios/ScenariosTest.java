@@ -1,0 +1,72 @@
+package dev.holdfast.scenarios;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.toList;
+import static org.junit.jupiter.api.Assertions.fail;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
+import dev.holdfast.scenarios.Runner.Result;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+
+/** Whatever Redisson survives with default options, Holdfast survives. Redisson's outcome is recorded, and never fails a test. */
+final class ScenariosTest {
+
+    /** Two cores keep up with about this many scenarios at a time. */
+    private static final int CONCURRENT_SCENARIOS = 300;
+
+    private static final int CONCURRENT_EVENTS = 6;
+
+    @TestFactory
+    @Tag("scenarios")
+    @Tag("gate")
+    List<DynamicTest> holdfastSurvives() throws IOException {
+        String selection = System.getProperty("holdfast.scenarios", "gate");
+        List<Scenario> scenarios = selection.equals("gate") ? gate() : Scenario.matching(List.of(selection.split(",")));
+        Map<Event, List<Scenario>> byEvent =
+                scenarios.stream().collect(groupingBy(Scenario::event, TreeMap::new, toList()));
+        ExecutorService events = Executors.newFixedThreadPool(
+                Math.min(CONCURRENT_EVENTS, CONCURRENT_SCENARIOS * byEvent.size() / scenarios.size()));
+        List<Result> reported = new ArrayList<>();
+        List<DynamicTest> tests = new ArrayList<>();
+        byEvent.forEach((event, rows) -> {
+            Future<List<Result>> results = events.submit(() -> Runner.run(event, rows));
+            tests.add(dynamicTest(Scenario.label(event), () -> {
+                reported.addAll(results.get());
+                Report.write(reported);
+                assertPassed(results.get());
+            }));
+        });
+        events.shutdown();
+        return tests;
+    }
+
+    private static void assertPassed(List<Result> results) {
+        String failures = results.stream()
+                .filter(each -> !each.passed())
+                .map(Report::line)
+                .collect(joining("\n"));
+        if (!failures.isEmpty()) fail(failures);
+    }
+
+    private static List<Scenario> gate() throws IOException {
+        try (InputStream in = ScenariosTest.class.getResourceAsStream("gate.txt")) {
+            return Scenario.matching(new String(in.readAllBytes(), UTF_8)
+                    .lines()
+                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                    .toList());
+        }
+    }
+}

@@ -1,0 +1,235 @@
+package dev.holdfast.scenarios;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import dev.holdfast.scenarios.Application.Call;
+import dev.holdfast.scenarios.Application.Operation;
+import dev.holdfast.scenarios.Scenario.Connection;
+import dev.holdfast.scenarios.Scenario.Harm;
+import dev.holdfast.scenarios.Scenario.Primitive;
+import dev.holdfast.scenarios.Scenario.State;
+import dev.holdfast.scenarios.Timeline.Moment;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
+
+/** The steps of one scenario, which are the same for both libraries. A subject and a rival share one name. */
+final class Trial {
+
+    /** Longer than a lease, so that the hold depends on a renewal after the event has begun. */
+    private static final Duration HOLD = Duration.ofSeconds(35);
+
+    /** How long a call, or the wait for a free lock, may take once the servers are available. An orphaned lease takes longer. */
+    private static final Duration LIMIT = Duration.ofSeconds(20);
+
+    /** The time between the event and the steps that come after it. */
+    private static final Duration SETTLE = Duration.ofSeconds(5);
+
+    private static final long WORK_MILLIS = 100;
+    private static final long RETRY_MILLIS = 500;
+
+    final Scenario scenario;
+    final Witness witness = new Witness();
+    private final Timeline timeline;
+    private final String name;
+    private final Actor subject;
+    private final Actor rival;
+
+    Trial(Scenario scenario, Deployment deployment, Timeline timeline) {
+        this.scenario = scenario;
+        this.timeline = timeline;
+        name = Deployment.name(scenario.toString());
+        // The primitives of a state share a client, unless it must be idle: any other call would wake it up.
+        boolean idle = scenario.state() == State.IDLE || scenario.state() == State.FIRST_CALL;
+        subject = new Actor(deployment.subjects, idle ? name : scenario.state().name(), scenario.connection());
+        rival = new Actor(
+                deployment.rivals,
+                "rival",
+                scenario.connection() == Connection.PEER ? Connection.PEER : Connection.BUILT_IN);
+    }
+
+    void connect() throws Exception {
+        subject.require(Operation.CONNECT);
+        rival.require(Operation.CREATE);
+    }
+
+    /** Long before the event. */
+    void warmUp() throws InterruptedException {
+        if (!isCounter()) rival.use(Operation.ACQUIRE);
+        if (scenario.state() != State.FIRST_CALL) subject.use(Operation.ACQUIRE);
+    }
+
+    /** Just before the event, so that a lease is fresh when it begins. */
+    void prepare() throws Exception {
+        switch (scenario.state()) {
+            case HOLDING, RELEASING -> subject.hold();
+            case WAITING -> rival.hold();
+            case CALLING -> subject.use(Operation.ACQUIRE);
+            case BUSY, IDLE, FIRST_CALL -> {}
+        }
+    }
+
+    /** From just before the event to the end. */
+    void run(ExecutorService threads) throws Exception {
+        switch (scenario.state()) {
+            case HOLDING -> releaseAfter(HOLD, threads);
+            case RELEASING -> releaseAfter(Duration.ZERO, threads);
+            case WAITING -> {
+                Future<?> waiter = threads.submit(() -> subject.use(Operation.ACQUIRE));
+                timeline.over().await(SETTLE);
+                rival.release();
+                waiter.get();
+            }
+            case CALLING -> {
+                timeline.begun().await(Duration.ZERO);
+                subject.use(Operation.TRY_ACQUIRE);
+            }
+            case BUSY -> {
+                Future<?> other = threads.submit(() -> isCounter() || rival.keepBusy());
+                subject.keepBusy();
+                other.get();
+            }
+            case IDLE, FIRST_CALL -> {
+                timeline.over().await(SETTLE);
+                subject.use(Operation.ACQUIRE);
+            }
+        }
+        timeline.over().await(Duration.ZERO);
+        Moment end = new Moment();
+        end.reach();
+        if (isCounter()) readCount(end);
+        else if (!witness.harms().containsKey(Harm.BLOCKED_LOCK)) intrude(end);
+    }
+
+    private void releaseAfter(Duration hold, ExecutorService threads) throws Exception {
+        Moment released = new Moment();
+        Future<?> intruder = threads.submit(() -> intrude(released));
+        timeline.begun().await(hold);
+        subject.release();
+        released.reach();
+        intruder.get();
+    }
+
+    /** The rival tries until it gets in, which it must soon after the lock has become free. */
+    private boolean intrude(Moment free) throws InterruptedException {
+        while (!rival.use(Operation.TRY_ACQUIRE)) {
+            if (isOverdue(free)) {
+                witness.record(Harm.BLOCKED_LOCK, "the rival cannot get the free lock");
+                return false;
+            }
+            MILLISECONDS.sleep(RETRY_MILLIS);
+        }
+        return true;
+    }
+
+    private void readCount(Moment end) throws InterruptedException {
+        OptionalLong count = rival.call(Operation.GET);
+        while (count.isEmpty() && !isOverdue(end)) {
+            MILLISECONDS.sleep(RETRY_MILLIS);
+            count = rival.call(Operation.GET);
+        }
+        count.ifPresentOrElse(
+                witness::finalCount, () -> witness.record(Harm.FAILED_CALL, "the rival cannot read the count"));
+    }
+
+    private boolean isOverdue(Moment since) {
+        return since.isPast(LIMIT) && timeline.over().isPast(LIMIT);
+    }
+
+    private boolean isCounter() {
+        return scenario.primitive() == Primitive.COUNTER;
+    }
+
+    /** The subject or the rival. Only the subject's failed calls and lost leases are recorded. */
+    private final class Actor {
+
+        private final Application application;
+        private final String group;
+        private final Connection connection;
+
+        Actor(Application application, String group, Connection connection) {
+            this.application = application;
+            this.group = group;
+            this.connection = connection;
+        }
+
+        void hold() throws Exception {
+            require(Operation.ACQUIRE);
+            enter();
+        }
+
+        boolean keepBusy() throws InterruptedException {
+            while (!timeline.over().isPast(SETTLE.multipliedBy(2))) {
+                use(Operation.ACQUIRE);
+                MILLISECONDS.sleep(isCounter() ? WORK_MILLIS : WORK_MILLIS / 2);
+            }
+            return true;
+        }
+
+        /** Increments once, or acquires in this way, works and releases. Returns whether it got in. */
+        boolean use(Operation acquisition) throws InterruptedException {
+            if (isCounter()) {
+                witness.incrementing();
+                call(Operation.INCREMENT).ifPresent(witness::incremented);
+                return true;
+            }
+            OptionalLong acquired = call(acquisition);
+            if (acquired.orElse(1) == 0) blame(Harm.BLOCKED_LOCK, "the free lock was refused");
+            if (acquired.orElse(0) == 0) return false;
+            enter();
+            MILLISECONDS.sleep(WORK_MILLIS);
+            release();
+            return true;
+        }
+
+        private void enter() {
+            witness.enter(this == subject ? "subject" : "rival");
+        }
+
+        void release() throws InterruptedException {
+            witness.leave();
+            if (call(Operation.RELEASE).orElse(1) == 0) blame(Harm.LOST_LEASE, "reported by the release");
+        }
+
+        /** A step of the setup, without which the scenario has no verdict. */
+        void require(Operation operation) throws Exception {
+            submit(operation).get();
+        }
+
+        /** The result, or empty if the call fails or is overdue. */
+        OptionalLong call(Operation operation) throws InterruptedException {
+            Moment called = new Moment();
+            called.reach();
+            Future<Long> result = submit(operation);
+            while (true) {
+                try {
+                    return OptionalLong.of(result.get(RETRY_MILLIS, MILLISECONDS));
+                } catch (ExecutionException e) {
+                    // A child JVM reports its exceptions as text.
+                    String failure = Scenario.label(operation) + ": " + e.getCause();
+                    boolean unknown =
+                            isCounter() && failure.matches("(?s).*(OutcomeUnknown|RedisResponseTimeout)Exception.*");
+                    blame(unknown ? Harm.UNKNOWN_INCREMENT : Harm.FAILED_CALL, failure);
+                    return OptionalLong.empty();
+                } catch (TimeoutException e) {
+                    if (!isOverdue(called)) continue;
+                    String detail = Scenario.label(operation) + " does not return";
+                    if (operation == Operation.ACQUIRE) witness.record(Harm.BLOCKED_LOCK, detail);
+                    else blame(Harm.FAILED_CALL, detail);
+                    return OptionalLong.empty();
+                }
+            }
+        }
+
+        private Future<Long> submit(Operation operation) {
+            return application.submit(new Call(group, connection, operation, scenario.primitive(), name));
+        }
+
+        private void blame(Harm harm, String detail) {
+            if (this == subject) witness.record(harm, detail);
+        }
+    }
+}
