@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toList;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
@@ -17,8 +18,10 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** Whatever Redisson survives with default options, Holdfast survives. Redisson's outcome is recorded, and never fails a test. */
@@ -51,6 +54,18 @@ final class ScenariosTest {
         });
         events.shutdown();
         return tests;
+    }
+
+    @Test
+    void theGateHasEveryValueOfTheTable() throws IOException {
+        assertThat(values(gate())).containsAll(values(Scenario.all()));
+    }
+
+    private static List<Enum<?>> values(List<Scenario> scenarios) {
+        return scenarios.stream()
+                .flatMap(each -> Stream.<Enum<?>>of(each.event(), each.state(), each.connection(), each.primitive()))
+                .distinct()
+                .toList();
     }
 
     private static void assertPassed(List<Result> results) {
