@@ -100,7 +100,8 @@ public final class Script {
 
     /**
      * {@return a copy marked as a renewal: upkeep that gives nothing to anybody else either} After a failover only
-     * renewals reach the new primary at once.
+     * renewals reach the new primary at once. The command timeout does not apply to a renewal that has been sent: its reply counts
+     * for as long as the connection lives.
      */
     public Script asRenewal() {
         return as(new Role(true, true, role.readOnly, role.keys, role.args, role.shortcut));

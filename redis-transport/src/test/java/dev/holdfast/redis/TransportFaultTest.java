@@ -186,6 +186,25 @@ class TransportFaultTest {
     }
 
     @Test
+    void aRenewalOutlastsCommandsThatTimeOutAndTheConnectionIsKept() {
+        Script renewal = COUNT.asRenewal();
+        proxy.holdReplies();
+        CompletableFuture<Integer> other = send();
+        CompletableFuture<List<String>> first =
+                runner.run(renewal, List.of("count"), List.of()).toCompletableFuture();
+        assertThat(failure(other)).isInstanceOf(OutcomeUnknownException.class);
+        Awaitility.await().until(() -> !transport.connectionStatus().connected());
+        assertThat(failure(send())).isInstanceOf(BackendUnavailableException.class);
+        CompletableFuture<List<String>> second =
+                runner.run(renewal, List.of("count"), List.of()).toCompletableFuture();
+
+        proxy.pass();
+        assertThat(first.join()).containsExactly("3");
+        assertThat(second.join()).containsExactly("4");
+        assertThat(count()).isCompletedWithValue(5);
+    }
+
+    @Test
     @DisplayName("an error thrown by a listener does not end its subscription")
     void aListenerThatThrowsIsCalledAgain() {
         AtomicInteger received = new AtomicInteger();

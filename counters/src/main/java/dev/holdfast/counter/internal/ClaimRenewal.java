@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 /**
  * Renews a claim in the store, three times per lease, until the claim is lost or {@link #end} is called.
  *
- * <p>An outage does not end the loop: the next renewal may succeed before the lease is over. Any other failure does, as that of
- * a closed client.
+ * <p>An outage does not end the loop: the renewal is retried after about a tenth of the lease. Any other failure does, as that
+ * of a closed client.
  */
 public final class ClaimRenewal {
 
@@ -51,9 +51,12 @@ public final class ClaimRenewal {
 
     private void renew() {
         if (ended) return;
+        long sent = time.nanos();
         renewal.get().whenComplete((held, failure) -> {
             boolean goesOn = failure == null ? held : Failures.isOutage(Futures.cause(failure));
-            if (goesOn && !ended) schedule(interval);
+            if (!goesOn || ended) return;
+            // The store's lease counts from the request, however late the reply is.
+            schedule(failure == null ? Math.max(0, sent + interval - time.nanos()) : interval / 3);
         });
     }
 

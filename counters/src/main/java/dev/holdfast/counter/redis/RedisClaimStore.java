@@ -17,7 +17,7 @@ final class RedisClaimStore implements ClaimStore {
 
     // The holder of a claim can renew or abandon it on a server that is out of memory.
     private static final Script RENEW =
-            Script.load(RedisClaimStore.class, "claim_renew.lua").allowOom().asUpkeep();
+            Script.load(RedisClaimStore.class, "claim_renew.lua").allowOom().asRenewal();
     private static final Script ABANDON =
             Script.load(RedisClaimStore.class, "claim_abandon.lua").allowOom().asUpkeep();
     private static final Script LOOK =

@@ -18,7 +18,7 @@ final class RedisSequenceStore implements SequenceStore {
             Script.load(RedisSequenceStore.class, "sequence_take.lua").allowOom();
     private static final Script RENEW = Script.load(RedisSequenceStore.class, "sequence_renew.lua")
             .allowOom()
-            .asUpkeep();
+            .asRenewal();
     private static final Script DONE = Script.load(RedisSequenceStore.class, "sequence_done.lua")
             .allowOom()
             .asUpkeep();

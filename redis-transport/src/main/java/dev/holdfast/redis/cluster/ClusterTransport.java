@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * keys goes to any node.
  *
  * <p>MOVED and ASK mean that a command was certainly not executed, and name the node that will execute it. The
- * command is sent there, at most {@value #MAX_REDIRECTIONS} times and only within its timeout. Nothing else is sent
+ * command is sent there, at most {@value #MAX_REDIRECTIONS} times and only within its timeout; a renewal has none. Nothing else is sent
  * twice. Every other refusal is left to the caller, as with a single server. Refusals during a migration, a failover
  * or a partition are {@linkplain BackendUnavailableException#isTransient() transient}. Each of them triggers the
  * {@link TopologyRefresher}.
@@ -51,6 +51,8 @@ public final class ClusterTransport implements RedisTransport {
 
     /** The longest that unreachable primaries delay {@link #open}. */
     private static final long MAX_PRIMARY_WAIT = Duration.ofSeconds(1).toNanos();
+
+    private static final Duration NO_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE);
 
     private final TimeSource time;
     private final Duration timeout;
@@ -131,19 +133,21 @@ public final class ClusterTransport implements RedisTransport {
     @Override
     public CompletionStage<List<String>> evalsha(Script script, List<String> keys, List<String> args) {
         activity.commandSent(script, keys);
-        return run("EVALSHA", script.digest(server()), keys, args);
+        return run("EVALSHA", script.digest(server()), keys, args, script.isRenewal());
     }
 
     @Override
     public CompletionStage<List<String>> eval(Script script, List<String> keys, List<String> args) {
         activity.commandSent(script, keys);
-        return run("EVAL", script.text(server()), keys, args);
+        return run("EVAL", script.text(server()), keys, args, script.isRenewal());
     }
 
-    private CompletionStage<List<String>> run(String command, String script, List<String> keys, List<String> args) {
-        NodeOperation<List<String>> operation = (node, asking) ->
-                asking ? node.runAsking(command, script, keys, args) : node.run(command, script, keys, args);
-        return new RoutedCommand<>(keys, timeout, operation).send();
+    private CompletionStage<List<String>> run(
+            String command, String script, List<String> keys, List<String> args, boolean untimed) {
+        NodeOperation<List<String>> operation = (node, asking) -> asking
+                ? node.runAsking(command, script, keys, args, untimed)
+                : node.run(command, script, keys, args, untimed);
+        return new RoutedCommand<>(keys, untimed ? NO_TIMEOUT : timeout, operation).send();
     }
 
     @Override

@@ -93,13 +93,14 @@ final class Node implements CommandConnection {
     }
 
     /** Runs a script whose slot is being migrated to this node. */
-    CompletionStage<List<String>> runAsking(String command, String script, List<String> keys, List<String> args) {
+    CompletionStage<List<String>> runAsking(
+            String command, String script, List<String> keys, List<String> args, boolean untimed) {
         return askingConnection.whenOpen(opened -> {
             CompletableFuture<List<String>> reply = new CompletableFuture<>();
             // The timer's single thread writes all such pairs, so none is interrupted by another.
             time.schedule(0, () -> {
-                opened.command(List.of("ASKING"));
-                Futures.forward(opened.run(command, script, keys, args), reply);
+                opened.command(List.of("ASKING"), untimed);
+                Futures.forward(opened.run(command, script, keys, args, untimed), reply);
             });
             return reply;
         });
@@ -112,7 +113,12 @@ final class Node implements CommandConnection {
 
     @Override
     public CompletionStage<List<String>> command(List<String> parts) {
-        return connection.whenOpen(opened -> opened.command(parts));
+        return command(parts, false);
+    }
+
+    @Override
+    public CompletionStage<List<String>> command(List<String> parts, boolean untimed) {
+        return connection.whenOpen(opened -> opened.command(parts, untimed));
     }
 
     /**
@@ -167,14 +173,15 @@ final class Node implements CommandConnection {
             activity.reconnected();
             evictions.reopened();
         });
-        return ServerProbe.probe(address.toString(), opened::command).handle((reported, failure) -> {
-            if (failure != null) {
-                opened.close();
-                throw new CompletionException(Futures.cause(failure));
-            }
-            traits = reported;
-            onTraitsKnown.run();
-            return opened;
-        });
+        return ServerProbe.probe(address.toString(), parts -> opened.command(parts, true))
+                .handle((reported, failure) -> {
+                    if (failure != null) {
+                        opened.close();
+                        throw new CompletionException(Futures.cause(failure));
+                    }
+                    traits = reported;
+                    onTraitsKnown.run();
+                    return opened;
+                });
     }
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,7 @@ final class TopologyRefresher {
     private static final long INTERVAL = Duration.ofSeconds(5).toNanos();
     private static final Backoff PAUSES = new Backoff(Duration.ofMillis(25), Duration.ofMillis(200));
     private static final long QUIET_PERIOD = Duration.ofSeconds(2).toNanos();
-    /** Nodes that have not answered by then are left out. */
+    /** A query ends then with the replies that it has. If it has none, the late ones count: the link may be slow. */
     private static final long REPLY_TIMEOUT = Duration.ofMillis(500).toNanos();
 
     private final TimeSource time;
@@ -46,6 +47,7 @@ final class TopologyRefresher {
     /** Whether a query was requested since the last one was sent, whose replies may be older than the reason. */
     private volatile boolean requested;
 
+    private final ReentrantLock reporting = new ReentrantLock();
     private final AtomicInteger queriesInRow = new AtomicInteger();
     private final CompletableFuture<Void> first = new CompletableFuture<>();
     private volatile long lastQueryNanos;
@@ -133,18 +135,24 @@ final class TopologyRefresher {
         private final Subscription timer;
         private volatile @Nullable Throwable lastFailure;
 
+        /** The topology that this query may replace; any other is the result of a query that has overtaken it. */
+        private @Nullable Topology replaces = latest;
+
+        private volatile boolean endedEmpty;
+
         TopologyQuery(int nodesToQuery) {
             unanswered = new AtomicInteger(nodesToQuery);
             timer = time.schedule(REPLY_TIMEOUT, this::finish);
         }
 
         void query(Node node) {
-            node.command(List.of("CLUSTER", "NODES")).whenComplete((reply, failure) -> {
+            node.command(List.of("CLUSTER", "NODES"), true).whenComplete((reply, failure) -> {
                 Throwable cause = failure == null ? null : Futures.cause(failure);
                 node.recordOutcome(cause);
                 if (cause == null) read(node, String.join("\n", reply));
                 else lastFailure = cause;
                 if (unanswered.decrementAndGet() == 0) finish();
+                if (cause == null && endedEmpty) reportLate();
             });
         }
 
@@ -161,19 +169,31 @@ final class TopologyRefresher {
         void finish() {
             if (!finished.compareAndSet(false, true)) return;
             timer.close();
+            endedEmpty = views.isEmpty();
+            reporting.lock();
             try {
                 report(List.copyOf(views));
             } finally {
+                reporting.unlock();
                 queryPending.set(false);
             }
             if (views.isEmpty() || requested) refreshSoon();
+        }
+
+        private void reportLate() {
+            reporting.lock();
+            try {
+                if (latest == replaces) report(List.copyOf(views));
+            } finally {
+                reporting.unlock();
+            }
         }
 
         private void report(List<NodeView> received) {
             if (closed) return;
             if (!received.isEmpty()) {
                 Topology topology = Topology.of(received);
-                latest = topology;
+                latest = replaces = topology;
                 onTopology.accept(topology);
                 first.complete(null);
             } else if (unanswered.get() == 0 && lastFailure != null) {

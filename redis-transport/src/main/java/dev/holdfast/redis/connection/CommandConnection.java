@@ -21,13 +21,19 @@ public interface CommandConnection {
      * @param script the digest for {@code EVALSHA}, the text for {@code EVAL}
      */
     default CompletionStage<List<String>> run(String command, String script, List<String> keys, List<String> args) {
+        return run(command, script, keys, args, false);
+    }
+
+    /** As the other {@code run}; for {@code untimed} see {@link #command(List, boolean)}. */
+    default CompletionStage<List<String>> run(
+            String command, String script, List<String> keys, List<String> args, boolean untimed) {
         List<String> parts = new ArrayList<>(3 + keys.size() + args.size());
         parts.add(command);
         parts.add(script);
         parts.add(Integer.toString(keys.size()));
         parts.addAll(keys);
         parts.addAll(args);
-        return command(parts);
+        return command(parts, untimed);
     }
 
     /**
@@ -36,6 +42,16 @@ public interface CommandConnection {
      * @param parts the command's name and its arguments
      */
     CompletionStage<List<String>> command(List<String> parts);
+
+    /**
+     * As {@link #command(List)}.
+     *
+     * @param untimed whether the reply counts however late it is, as that of a renewal and of all that a renewal depends on. Once
+     *     sent, such a command fails only with its connection, which is dropped if it {@linkplain SilenceWatch stays silent}
+     */
+    default CompletionStage<List<String>> command(List<String> parts, boolean untimed) {
+        return command(parts);
+    }
 
     /**
      * Sends a command and {@code PING text}, in one write. The reply is the command's with the text behind it, which shows
@@ -70,7 +86,7 @@ public interface CommandConnection {
         return Optional.empty();
     }
 
-    /** Whether the connection is open, as far as this client knows. */
+    /** Whether the connection is open and not silent, as far as this client knows. */
     boolean isUp();
 
     /** Drops the connection, which then reconnects. Commands in flight fail with an unknown outcome. */

@@ -15,8 +15,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -28,12 +28,10 @@ import org.jspecify.annotations.Nullable;
  * The commands in flight on one connection: their replies, their timeouts, and what a caller is told who gets no reply.
  *
  * <p>The oldest is first. Replies arrive in the order of requests, so the answered command is found at the head of the queue.
- * One timer serves all commands and runs only while there are any.
+ * One timer serves all commands and runs only while there are any. A command that timed out stays in the queue until its
+ * reply arrives, so that a {@link SilenceWatch} can tell a slow connection from a dead one.
  */
 public final class PendingCommands {
-
-    /** This many timeouts in a row mean that the connection is dead. */
-    private static final int MAX_CONSECUTIVE_TIMEOUTS = 2;
 
     private static final long REMEMBERED = Duration.ofSeconds(2).toNanos();
 
@@ -46,7 +44,7 @@ public final class PendingCommands {
     private final TimerQueue timers;
     private final TimerQueue.Timer timer = new TimerQueue.Timer(this::onTimer);
     private final AtomicBoolean timerRunning = new AtomicBoolean();
-    private final AtomicInteger consecutiveTimeouts = new AtomicInteger();
+    private final SilenceWatch silence;
     private volatile boolean dropRequested;
 
     /** Whether a reply belonged to another request. From then on no reply counts until the connection is replaced. */
@@ -67,19 +65,22 @@ public final class PendingCommands {
      * @param toException converts a server's error, see {@link dev.holdfast.redis.ServerErrors#classify}
      * @param deliversReplies whether a thread is one that delivers this connection's replies
      * @param dropConnection drops the connection; called on the timer's thread, or on one that delivers replies
+     * @param openAnother see {@link CommandConnection#openAnother}
      */
     public PendingCommands(
             TimeSource time,
             Duration timeout,
             Function<String, RuntimeException> toException,
             Predicate<Thread> deliversReplies,
-            Runnable dropConnection) {
+            Runnable dropConnection,
+            Function<Duration, CompletionStage<CommandConnection>> openAnother) {
         this.time = time;
         this.timeout = timeout;
         this.toException = toException;
         this.deliversReplies = deliversReplies;
         this.dropConnection = dropConnection;
         this.timers = new TimerQueue(time);
+        this.silence = new SilenceWatch(time, timeout, openAnother, this::dropSilent);
     }
 
     /**
@@ -87,11 +88,13 @@ public final class PendingCommands {
      *
      * @param parts the command's name and its arguments
      * @param ping the text of a {@code PING} that is sent right behind the command; null if there is none
+     * @param untimed see {@link CommandConnection#command(List, boolean)}
      * @param onFailure called when the command fails, to cancel it in the client library
      */
-    public Command begin(List<String> parts, @Nullable String ping, Consumer<RuntimeException> onFailure) {
+    public Command begin(
+            List<String> parts, @Nullable String ping, boolean untimed, Consumer<RuntimeException> onFailure) {
         String last = ping != null ? ping : parts.get(parts.size() - 1);
-        Command command = new Command(ping, RequestTags.isTag(last) ? last : null, onFailure);
+        Command command = new Command(ping, RequestTags.isTag(last) ? last : null, untimed, onFailure);
         pending.add(command);
         if (!timerRunning.get() && timerRunning.compareAndSet(false, true)) scheduleTimer();
         return command;
@@ -102,8 +105,16 @@ public final class PendingCommands {
         return pending.isEmpty();
     }
 
+    /** Whether replies are overdue and none arrives. Only untimed commands are to be sent then. */
+    public boolean isSilent() {
+        return silence.isSilent();
+    }
+
     /** The outcome of a command for which there is no connection. */
     public CompletionStage<List<String>> notSent(CommandConnection connection, boolean closed) {
+        if (!closed && isSilent())
+            return CompletableFuture.failedFuture(BackendUnavailableException.transientFailure(
+                    "not sent to Redis: the server has not replied for more than " + timeout, null));
         return CompletableFuture.failedFuture(
                 closed ? ServerTransport.closedFailure() : outage().notSent(connection, replicaHint()));
     }
@@ -113,6 +124,7 @@ public final class PendingCommands {
         outage();
         for (Command command = pending.peek(); command != null; command = pending.peek()) command.fail(cause);
         outOfStep = false;
+        silence.ended();
     }
 
     private OutageDiagnosis outage() {
@@ -142,22 +154,33 @@ public final class PendingCommands {
     }
 
     private void expireOverdue() {
-        int expired = 0;
-        for (Command command = pending.peek();
-                command != null && command.elapsedNanos() >= timeout.toNanos();
-                command = pending.peek()) {
+        int overdue = 0;
+        long longestWait = 0;
+        boolean untimedOverdue = false;
+        for (Command command : pending) {
+            long waited = command.elapsedNanos();
+            if (waited < timeout.toNanos()) break;
+            overdue++;
+            longestWait = Math.max(longestWait, waited);
+            untimedOverdue |= command.untimed;
             command.expire();
-            expired++;
         }
-        boolean unresponsive = expired > 0 && consecutiveTimeouts.addAndGet(expired) >= MAX_CONSECUTIVE_TIMEOUTS;
-        if (unresponsive || dropRequested) {
-            consecutiveTimeouts.set(0);
+        // One late reply is no reason to reject other commands, unless its caller is still waiting.
+        silence.check(longestWait, overdue > 1 || untimedOverdue);
+        if (dropRequested) {
             dropRequested = false;
             dropConnection.run();
         }
     }
 
+    /** Does not wait for the client library to report the break: its event loop may be blocked. */
+    private void dropSilent() {
+        List.copyOf(pending).forEach(command -> command.fail(new TimeoutException("the connection was silent")));
+        dropConnection.run();
+    }
+
     private void stopTimer() {
+        silence.ended();
         timers.cancel(timer);
         timerRunning.set(false);
         // A command may have been added between the check and the reset of the flag.
@@ -189,6 +212,7 @@ public final class PendingCommands {
         /** What the reply has to repeat; null if the command carries no tag. */
         private final @Nullable String tag;
 
+        private final boolean untimed;
         private final Consumer<RuntimeException> onFailure;
         private final Thread caller = Thread.currentThread();
 
@@ -201,9 +225,11 @@ public final class PendingCommands {
         /** The reply to the command, while that to its {@code PING} is missing. Only the thread that delivers uses it. */
         private @Nullable Reply own;
 
-        private Command(@Nullable String ping, @Nullable String tag, Consumer<RuntimeException> onFailure) {
+        private Command(
+                @Nullable String ping, @Nullable String tag, boolean untimed, Consumer<RuntimeException> onFailure) {
             this.ping = ping;
             this.tag = tag;
+            this.untimed = untimed;
             this.onFailure = onFailure;
         }
 
@@ -228,6 +254,7 @@ public final class PendingCommands {
          * @return whether it was the last
          */
         public boolean received(List<String> parts, @Nullable String error) {
+            silence.ended();
             Reply first = own;
             // Not under load, when the caller would take a processor from the threads that have work.
             if (first == null && alone) Blocking.wakeEarly(caller);
@@ -258,16 +285,15 @@ public final class PendingCommands {
                 dropConnection.run();
                 return;
             }
-            pending.remove(this);
+            boolean expected = pending.remove(this);
             // In place of a command that has failed already, Lettuce may have written a PING.
-            if (error == null && !outcome.isDone() && !repeatsTag(parts)) {
+            if (error == null && expected && !repeatsTag(parts)) {
                 outOfStep = true;
                 // ScriptRunner rejects the reply, and counts it.
                 outcome.complete(parts);
                 dropConnection.run();
                 return;
             }
-            if (consecutiveTimeouts.get() != 0) consecutiveTimeouts.set(0);
             if (outage.get() != null) outage.set(null);
             if (error == null) {
                 // A replica answers reads, too, such as those with which each connection begins.
@@ -308,12 +334,13 @@ public final class PendingCommands {
         }
 
         private void expire() {
-            String hint = blockedCallerHint();
-            end(
-                    dropUnlessSent()
-                            ? BackendUnavailableException.transientFailure(
-                                    "could not be sent to Redis within " + timeout + hint, null)
-                            : outcomeUnknown("no answer within " + timeout + hint, null));
+            if (outcome.isDone()) return;
+            if (dropUnlessSent())
+                end(BackendUnavailableException.transientFailure(
+                        "could not be sent to Redis within " + timeout + blockedCallerHint(), null));
+            else if (!untimed)
+                outcome.completeExceptionally(
+                        outcomeUnknown("no answer within " + timeout + blockedCallerHint(), null));
         }
 
         /**

@@ -44,7 +44,7 @@ public final class RoleCheck {
     }
 
     /** @param proven whether the server has executed a command although it is a replica */
-    private record Question(long asked, CompletableFuture<Role> role, AtomicBoolean proven) {}
+    private record Question(long asked, boolean untimed, CompletableFuture<Role> role, AtomicBoolean proven) {}
 
     private final AtomicReference<Question> last;
 
@@ -56,7 +56,7 @@ public final class RoleCheck {
 
     private Question unasked() {
         return new Question(
-                time.nanos() - INTERVAL, CompletableFuture.completedFuture(Role.UNKNOWN), new AtomicBoolean());
+                time.nanos() - INTERVAL, false, CompletableFuture.completedFuture(Role.UNKNOWN), new AtomicBoolean());
     }
 
     /** The connection was opened again, and may lead to another server. */
@@ -70,11 +70,16 @@ public final class RoleCheck {
         return isRecent(known) && known.role.getNow(Role.UNKNOWN) == Role.PRIMARY;
     }
 
-    /** Sends a command, unless the server is known to be a replica, and asks the server for its role. */
-    <T> CompletionStage<T> guard(Supplier<CompletionStage<T>> command) {
+    /**
+     * Sends a command, unless the server is known to be a replica, and asks the server for its role.
+     *
+     * @param untimed whether the command has no timeout; then the role check has none either
+     */
+    <T> CompletionStage<T> guard(Supplier<CompletionStage<T>> command, boolean untimed) {
         Question known = last.get();
         if (known.proven.get()) {
-            return ask().role
+            return ask(untimed)
+                    .role
                     .thenCompose(role -> role == Role.PRIMARY
                             ? command.get()
                             : CompletableFuture.failedFuture(
@@ -82,7 +87,7 @@ public final class RoleCheck {
         }
         CompletionStage<T> answer = command.get();
         // Sent right behind the command, so that nobody waits for a second round trip.
-        Question now = ask();
+        Question now = ask(untimed);
         return answer.thenCompose(value -> now.role.thenCompose(role -> switch (role) {
             case PRIMARY -> CompletableFuture.completedFuture(value);
             case REPLICA -> refused(now);
@@ -95,12 +100,12 @@ public final class RoleCheck {
     }
 
     /** Asks the server, unless it was asked within the last second. */
-    private Question ask() {
+    private Question ask(boolean untimed) {
         Question known = last.get();
-        if (isRecent(known)) return known;
-        Question next = new Question(time.nanos(), new CompletableFuture<>(), new AtomicBoolean());
-        if (!last.compareAndSet(known, next)) return ask();
-        isReplica(connection).whenComplete((isReplica, failure) -> {
+        if (isRecent(known) && (known.untimed == untimed || known.role.isDone())) return known;
+        Question next = new Question(time.nanos(), untimed, new CompletableFuture<>(), new AtomicBoolean());
+        if (!last.compareAndSet(known, next)) return ask(untimed);
+        isReplica(connection, untimed).whenComplete((isReplica, failure) -> {
             if (failure == null) {
                 next.role.complete(isReplica ? Role.REPLICA : Role.PRIMARY);
             } else {
@@ -122,8 +127,8 @@ public final class RoleCheck {
      * Whether the server reports itself as a replica to HELLO, which every user may send. A server that does not know
      * HELLO, or reports no role, counts as a primary. Fails if the server does not answer.
      */
-    public static CompletionStage<Boolean> isReplica(CommandConnection connection) {
-        return connection.command(List.of("HELLO")).handle((hello, failure) -> {
+    public static CompletionStage<Boolean> isReplica(CommandConnection connection, boolean untimed) {
+        return connection.command(List.of("HELLO"), untimed).handle((hello, failure) -> {
             if (failure == null) return reportsReplica(hello);
             if (ServerProbe.isRefusal(failure)) return false;
             throw new CompletionException(Futures.cause(failure));

@@ -92,13 +92,14 @@ public final class ServerTransport implements RedisTransport {
     public CompletionStage<List<String>> evalsha(Script script, List<String> keys, List<String> args) {
         List<String> command = script.command(keys, args);
         Supplier<CompletionStage<List<String>>> whole =
-                () -> connection.run("EVALSHA", script.digest(traits), keys, args);
+                () -> connection.run("EVALSHA", script.digest(traits), keys, args, script.isRenewal());
         return toPrimary(script, keys, command == null ? whole : () -> shortcuts.run(command, args, whole));
     }
 
     @Override
     public CompletionStage<List<String>> eval(Script script, List<String> keys, List<String> args) {
-        return toPrimary(script, keys, () -> connection.run("EVAL", script.text(traits), keys, args));
+        return toPrimary(
+                script, keys, () -> connection.run("EVAL", script.text(traits), keys, args, script.isRenewal()));
     }
 
     @Override
@@ -113,7 +114,7 @@ public final class ServerTransport implements RedisTransport {
 
     private <T> CompletionStage<T> toPrimary(Script script, List<String> keys, Supplier<CompletionStage<T>> command) {
         activity.commandSent(script, keys);
-        return role.isPrimary() ? command.get() : role.guard(command);
+        return role.isPrimary() ? command.get() : role.guard(command, script.isRenewal());
     }
 
     @Override

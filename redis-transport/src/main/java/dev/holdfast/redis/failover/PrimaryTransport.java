@@ -383,10 +383,11 @@ public final class PrimaryTransport implements RedisTransport {
     }
 
     private void probe(Address primary, CommandConnection connection) {
-        RoleCheck.isReplica(connection)
+        // Without a timeout: on a slow link the renewals could not follow a failover otherwise.
+        RoleCheck.isReplica(connection, true)
                 .thenCompose(replica -> {
                     if (replica) throw PrimaryConnection.replicaException(primary);
-                    return ServerProbe.probe(primary.toString(), connection::command);
+                    return ServerProbe.probe(primary.toString(), parts -> connection.command(parts, true));
                 })
                 .whenComplete((traits, failure) -> {
                     if (failure == null) {

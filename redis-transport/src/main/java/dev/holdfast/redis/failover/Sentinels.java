@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves a primary through its Sentinels. All of them are asked at the same time, each on a connection that stays
- * open for the next query. A Sentinel that does not answer is connected to anew.
+ * open for the next query. A query outlasts its poll, so that a client on a slow link follows a failover too.
  *
  * <p>A poll does not wait for a minority that was slow the last time, nor for any Sentinel that was silent. Their replies are
  * still read: one with a newer configuration is {@linkplain #whenChanged reported} as soon as it arrives.
@@ -86,8 +86,7 @@ public final class Sentinels implements PrimaryResolver {
         endEarly(poll, replies, paces);
         ReplyTimeout grace = ReplyTimeout.start(timers, time, GRACE.toNanos(), poll::acceptMajority);
         ReplyTimeout timeout = ReplyTimeout.start(timers, time, TIMEOUT.toNanos(), () -> {
-            for (int i = 0; i < replies.size(); i++)
-                if (!replies.get(i).isDone()) sentinels.get(i).dropSilent();
+            for (int i = 0; i < replies.size(); i++) if (!replies.get(i).isDone()) sentinels.get(i).pace = Pace.SILENT;
             poll.end();
         });
         allOf(replies).thenRun(() -> {
@@ -202,21 +201,14 @@ public final class Sentinels implements PrimaryResolver {
 
         private CompletableFuture<SentinelView> query(CompletableFuture<CommandConnection> connection, String name) {
             CompletableFuture<SentinelView> view = connection.thenCompose(opened -> {
-                CompletionStage<List<String>> master = opened.command(List.of("SENTINEL", "MASTER", name));
+                CompletionStage<List<String>> master = opened.command(List.of("SENTINEL", "MASTER", name), true);
                 return master.thenCombine(
-                        opened.command(List.of("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name)), SentinelView::of);
+                        opened.command(List.of("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name), true), SentinelView::of);
             });
             view.whenComplete((answer, failure) -> {
                 if (failure != null || closed) drop(connection);
             });
             return view;
-        }
-
-        /** Drops the connection if it is open. One that is still being opened has a timeout of its own. */
-        void dropSilent() {
-            pace = Pace.SILENT;
-            CompletableFuture<CommandConnection> connection = open.get();
-            if (connection != null && connection.isDone()) drop(connection);
         }
 
         void close() {

@@ -21,7 +21,8 @@ import redis.clients.jedis.JedisClientConfig;
  *
  * <p><b>Failures.</b> No command is written twice. A command that is in flight when the connection breaks fails at once
  * with an unknown outcome. Commands issued while there is no connection fail at once. The connection is reopened
- * automatically. Two commands in a row without a reply mean a dead connection, which is then reopened.
+ * automatically. A connection without replies is replaced as soon as a new one gets a reply, or after ten command
+ * timeouts. A slow connection is kept, and renewals on it have no timeout.
  *
  * <p>Safe for use by many threads. Stages complete and messages arrive on the threads that read: never block them.
  */

@@ -46,28 +46,34 @@ final class LettuceConnection implements CommandConnection {
         this.connection = connection;
         this.withoutTimeouts = Sockets.withoutTimeouts(connection);
         this.openAnother = openAnother;
-        this.pendingCommands =
-                new PendingCommands(TimeSource.system(), commandTimeout, toException, EventLoop::owns, this::drop);
+        this.pendingCommands = new PendingCommands(
+                TimeSource.system(), commandTimeout, toException, EventLoop::owns, this::drop, openAnother);
         connection.addListener(new Breaks());
     }
 
     @Override
     public CompletionStage<List<String>> command(List<String> parts) {
-        return send(parts, null);
+        return send(parts, null, false);
+    }
+
+    @Override
+    public CompletionStage<List<String>> command(List<String> parts, boolean untimed) {
+        return send(parts, null, untimed);
     }
 
     @Override
     public CompletionStage<List<String>> commandThenPing(List<String> parts, String text) {
-        return send(parts, text);
+        return send(parts, text, false);
     }
 
-    private CompletionStage<List<String>> send(List<String> parts, @Nullable String ping) {
+    private CompletionStage<List<String>> send(List<String> parts, @Nullable String ping, boolean untimed) {
         // With the options of an application's client, Lettuce may queue what it cannot send for as long as there is
         // no server.
-        if (closed.get() || !connection.isOpen()) return pendingCommands.notSent(this, closed.get());
+        if (closed.get() || !connection.isOpen() || (!untimed && pendingCommands.isSilent()))
+            return pendingCommands.notSent(this, closed.get());
         EventExecutor loop = eventLoop;
         if (loop != null && pendingCommands.isIdle()) EventLoop.wakeEarly(loop);
-        LettuceCommand command = new LettuceCommand(parts, ping, pendingCommands);
+        LettuceCommand command = new LettuceCommand(parts, ping, untimed, pendingCommands);
         if (loop == null) command.pending().outcome().thenRun(() -> eventLoop = ThreadExecutorMap.currentExecutor());
         try {
             if (withoutTimeouts == null) command.writeTo(connection::dispatch, connection::dispatch);
@@ -95,7 +101,7 @@ final class LettuceConnection implements CommandConnection {
 
     @Override
     public boolean isUp() {
-        return connection.isOpen();
+        return connection.isOpen() && !pendingCommands.isSilent();
     }
 
     @Override

@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Failures.</b> No command is written twice, whatever the client's options say. A command that is in flight
  * when the connection breaks fails with an unknown outcome. Commands issued while there is no connection fail at
- * once. The connection is reopened automatically. Two commands in a row without a reply mean a dead connection, which
- * is then reopened.
+ * once. The connection is reopened automatically. A connection without replies is replaced as soon as a new one gets a reply, or
+ * after ten command timeouts. A slow connection is kept, and renewals on it have no timeout.
  *
  * <p><b>Servers.</b> The server may be a single one, a primary that Sentinels watch, or any node of a Redis Cluster.
  * In a cluster the transport follows the slots: a command that a node reports as not executed is sent once more, to

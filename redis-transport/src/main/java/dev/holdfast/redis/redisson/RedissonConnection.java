@@ -39,7 +39,7 @@ final class RedissonConnection implements CommandConnection {
         this.commandTimeout = commandTimeout;
         this.toException = toException;
         this.pendingCommands = new PendingCommands(
-                TimeSource.system(), commandTimeout, toException, this::deliversReplies, this::drop);
+                TimeSource.system(), commandTimeout, toException, this::deliversReplies, this::drop, this::openAnother);
         this.reconnecting = new ReconnectingConnection<>(
                 server, RedisClient::connectAsync, opened -> whenReopened.run(), this::onBroken);
     }
@@ -56,10 +56,16 @@ final class RedissonConnection implements CommandConnection {
 
     @Override
     public CompletionStage<List<String>> command(List<String> parts) {
+        return command(parts, false);
+    }
+
+    @Override
+    public CompletionStage<List<String>> command(List<String> parts, boolean untimed) {
         RedisConnection connection = reconnecting.current();
-        if (closed || connection == null) return pendingCommands.notSent(this, closed);
+        if (closed || connection == null || (!untimed && pendingCommands.isSilent()))
+            return pendingCommands.notSent(this, closed);
         CompletableFuture<Object> answer = new CompletableFuture<>();
-        PendingCommands.Command pending = pendingCommands.begin(parts, null, answer::completeExceptionally);
+        PendingCommands.Command pending = pendingCommands.begin(parts, null, untimed, answer::completeExceptionally);
         answer.whenComplete((reply, failure) -> onReply(pending, reply, failure));
         CommandData<Object, Object> data = new CommandData<>(
                 answer,
@@ -99,7 +105,7 @@ final class RedissonConnection implements CommandConnection {
 
     @Override
     public boolean isUp() {
-        return reconnecting.current() != null;
+        return reconnecting.current() != null && !pendingCommands.isSilent();
     }
 
     @Override

@@ -34,8 +34,8 @@ import org.redisson.api.RedissonClient;
  *
  * <p><b>Failures.</b> No command is written twice. A command that is in flight when the connection breaks fails at
  * once with an unknown outcome. Commands issued while there is no connection fail at once. The connection is reopened
- * automatically, within the client's connect timeout. Two commands in a row without a reply mean a dead connection,
- * which is then reopened.
+ * automatically, within the client's connect timeout. A connection without replies is replaced as soon as a new one
+ * gets a reply, or after ten command timeouts. A slow connection is kept, and renewals on it have no timeout.
  *
  * <p><b>Settings of the client that matter here.</b> Redisson switches TCP keep-alive on since 4.7.0, with the times of
  * the operating system, which are often hours. The TCP user timeout is off by default. So a dead connection for messages

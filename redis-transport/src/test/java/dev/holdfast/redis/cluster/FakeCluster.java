@@ -70,6 +70,13 @@ final class FakeCluster {
         return transport.evalsha(SCRIPT, List.of(keyOf(shard)), List.of()).toCompletableFuture();
     }
 
+    /** As {@link #run}, for a renewal. */
+    CompletableFuture<List<String>> renew(int shard) {
+        return transport
+                .evalsha(SCRIPT.asRenewal(), List.of(keyOf(shard)), List.of())
+                .toCompletableFuture();
+    }
+
     /** Tells these nodes that a shard has a new owner. */
     void move(int shard, FakeNode to, List<FakeNode> informed) {
         for (FakeNode node : informed) node.claims.set(shard, new Claim(to, 2));

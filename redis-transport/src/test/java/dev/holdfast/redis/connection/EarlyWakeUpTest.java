@@ -20,7 +20,12 @@ import org.junit.jupiter.api.Timeout;
 class EarlyWakeUpTest {
 
     private final PendingCommands commands = new PendingCommands(
-            new VirtualTime(), Duration.ofSeconds(2), ServerErrors::classify, thread -> false, () -> {});
+            new VirtualTime(),
+            Duration.ofSeconds(2),
+            ServerErrors::classify,
+            thread -> false,
+            () -> {},
+            extraTimeout -> new CompletableFuture<>());
     private final String tag = RequestTags.next();
     private final CompletableFuture<PendingCommands.Command> sent = new CompletableFuture<>();
     private final CompletableFuture<List<String>> result = new CompletableFuture<>();
@@ -58,7 +63,7 @@ class EarlyWakeUpTest {
 
     @Test
     void underLoadACallerIsNotWokenEarly() throws Exception {
-        commands.begin(List.of("PING"), null, failure -> {});
+        commands.begin(List.of("PING"), null, false, failure -> {});
         Thread caller = start(() -> result.complete(Blocking.join(send().outcome())));
         await(() -> Blocking.isWaiting(caller) && caller.getState() == Thread.State.WAITING);
 
@@ -76,7 +81,8 @@ class EarlyWakeUpTest {
     }
 
     private PendingCommands.Command send() {
-        PendingCommands.Command command = commands.begin(List.of("SET", "key", "owner", "NX"), tag, failure -> {});
+        PendingCommands.Command command =
+                commands.begin(List.of("SET", "key", "owner", "NX"), tag, false, failure -> {});
         command.markSent();
         sent.complete(command);
         return command;

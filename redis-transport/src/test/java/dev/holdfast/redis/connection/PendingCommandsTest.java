@@ -19,11 +19,17 @@ class PendingCommandsTest {
 
     private final VirtualTime time = new VirtualTime();
     private final Down connection = new Down();
-    private final PendingCommands commands =
-            new PendingCommands(time, Duration.ofSeconds(2), ServerErrors::classify, thread -> false, connection::drop);
+    private final PendingCommands commands = new PendingCommands(
+            time,
+            Duration.ofSeconds(2),
+            ServerErrors::classify,
+            thread -> false,
+            connection::drop,
+            connection::openAnother);
 
     private PendingCommands.Command sent(String tag) {
-        PendingCommands.Command command = commands.begin(List.of("EVALSHA", "1f", "0", tag), null, failure -> {});
+        PendingCommands.Command command =
+                commands.begin(List.of("EVALSHA", "1f", "0", tag), null, false, failure -> {});
         command.markSent();
         return command;
     }
@@ -67,6 +73,17 @@ class PendingCommandsTest {
         replayed.received(List.of("PONG"), null);
 
         assertThat(connection.drops).isZero();
+    }
+
+    @Test
+    void aLateReplyOfAnotherRequestDropsTheConnection() {
+        PendingCommands.Command timedOut = sent(RequestTags.next());
+        time.advance(Duration.ofSeconds(3));
+        assertThat(failure(timedOut.outcome())).isInstanceOf(OutcomeUnknownException.class);
+
+        timedOut.received(List.of("done", RequestTags.next()), null);
+
+        assertThat(connection.drops).isPositive();
     }
 
     private BackendUnavailableException notSent() {

@@ -19,7 +19,8 @@ class RoleCheckTest implements CommandConnection {
     private final RoleCheck role = new RoleCheck(this, new VirtualTime());
 
     private CompletableFuture<String> grant() {
-        return role.guard(() -> CompletableFuture.completedFuture("granted")).toCompletableFuture();
+        return role.guard(() -> CompletableFuture.completedFuture("granted"), false)
+                .toCompletableFuture();
     }
 
     @Test

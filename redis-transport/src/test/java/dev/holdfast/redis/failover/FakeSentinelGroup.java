@@ -89,6 +89,7 @@ final class FakeSentinelGroup {
         }
 
         private List<String> reply(List<String> command) {
+            if (command.get(0).equals("PING")) return List.of("PONG");
             if (!command.get(1).equals("MASTER")) return List.of(primary.address.host(), "" + primary.address.port());
             polls++;
             return List.of("flags", flags, "role-reported-time", "" + (millis() - since), "config-epoch", "" + epoch);

@@ -6,6 +6,7 @@ import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.testing.ClientClock;
 import dev.holdfast.lock.testing.VirtualTime;
 import dev.holdfast.redis.ServerErrors;
+import dev.holdfast.redis.connection.CommandConnection;
 import dev.holdfast.redis.connection.PendingCommands;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.output.CommandOutput;
@@ -18,6 +19,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** The races of a single command between the timer's thread and the event loop. */
@@ -25,9 +29,12 @@ class LettuceCommandTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
+    private static final Function<Duration, CompletionStage<CommandConnection>> UNREACHABLE =
+            extraTimeout -> new CompletableFuture<>();
+
     private final VirtualTime time = new VirtualTime();
     private final PendingCommands pendingCommands =
-            new PendingCommands(time, TIMEOUT, ServerErrors::classify, thread -> false, () -> {});
+            new PendingCommands(time, TIMEOUT, ServerErrors::classify, thread -> false, () -> {}, UNREACHABLE);
 
     @Test
     void aReplyDuringTheTimeoutDoesNotTurnItIntoARefusal() {
@@ -51,7 +58,7 @@ class LettuceCommandTest {
     void afterAStandstillTheRepliesAreReadFirst() {
         ClientClock clock = new ClientClock(time);
         PendingCommands stopped =
-                new PendingCommands(clock, TIMEOUT, ServerErrors::classify, thread -> false, () -> {});
+                new PendingCommands(clock, TIMEOUT, ServerErrors::classify, thread -> false, () -> {}, UNREACHABLE);
         LettuceCommand answered = sent(stopped);
         LettuceCommand unanswered = sent(stopped);
         clock.stall();
@@ -66,14 +73,20 @@ class LettuceCommandTest {
 
     @Test
     void commandsStillTimeOutAfterDroppingTheConnectionFailed() {
-        PendingCommands failing = new PendingCommands(time, TIMEOUT, ServerErrors::classify, thread -> false, () -> {
-            throw new IllegalStateException("cannot be dropped");
-        });
+        PendingCommands failing = new PendingCommands(
+                time,
+                TIMEOUT,
+                ServerErrors::classify,
+                thread -> false,
+                () -> {
+                    throw new IllegalStateException("cannot be dropped");
+                },
+                UNREACHABLE);
         sent(failing);
         sent(failing);
         LettuceCommand later = null;
-        for (int i = 0; i < 40; i++) {
-            if (i == 12) later = sent(failing);
+        for (int i = 0; i < 100; i++) {
+            if (i == 85) later = sent(failing);
             try {
                 time.advance(TIMEOUT.dividedBy(8));
             } catch (IllegalStateException e) {
@@ -127,6 +140,6 @@ class LettuceCommandTest {
     private static LettuceCommand command(List<String> arguments, PendingCommands pendingCommands) {
         List<String> parts = new ArrayList<>(arguments);
         parts.add(0, "EVALSHA");
-        return new LettuceCommand(parts, null, pendingCommands);
+        return new LettuceCommand(parts, null, false, pendingCommands);
     }
 }

@@ -1,12 +1,13 @@
 package dev.holdfast.redis.testing;
 
 import dev.holdfast.lock.BackendUnavailableException;
-import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.spi.Subscription;
+import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.lock.testing.VirtualTime;
 import dev.holdfast.redis.connection.Address;
 import dev.holdfast.redis.connection.CommandConnection;
 import dev.holdfast.redis.connection.Connector;
+import dev.holdfast.redis.connection.PendingCommands;
 import dev.holdfast.redis.connection.PubSubConnection;
 import dev.holdfast.redis.connection.Redirection;
 import java.time.Duration;
@@ -23,7 +24,8 @@ import java.util.function.Function;
 
 /**
  * One client's connections to fake servers, in virtual time and on one thread. No socket is opened: an address is only a key.
- * A command takes half of its link's round trip to reach the server, and its reply takes the other half.
+ * A command takes half of its link's round trip to reach the server, and its reply takes the other half. Timeouts and the
+ * detection of dead connections are those of the real {@link PendingCommands}.
  */
 public final class FakeNetwork implements Connector {
 
@@ -47,7 +49,16 @@ public final class FakeNetwork implements Connector {
 
     /** What a server throws to reply with this error. */
     public static RuntimeException error(String line) {
-        return Redirection.classify(line);
+        return new ErrorLine(line);
+    }
+
+    private static final class ErrorLine extends RuntimeException {
+
+        private static final long serialVersionUID = 1;
+
+        ErrorLine(String line) {
+            super(line);
+        }
     }
 
     /** Replies to the commands with which every connection starts; fails for any other. */
@@ -56,6 +67,7 @@ public final class FakeNetwork implements Connector {
             case "HELLO" -> List.of("version", "8.0.0", "mode", mode, "role", role);
             case "INFO" -> List.of("maxmemory_policy:noeviction");
             case "PING" -> List.of("PONG");
+            case "CLIENT" -> throw error("ERR unknown command");
             default -> throw new AssertionError("unexpected: " + command);
         };
     }
@@ -85,10 +97,13 @@ public final class FakeNetwork implements Connector {
 
     @Override
     public CompletionStage<CommandConnection> connect(Address to) {
-        Link link = links.get(to);
+        return open(links.get(to), TIMEOUT);
+    }
+
+    private CompletionStage<CommandConnection> open(Link link, Duration timeout) {
         return link.refusing
                 ? CompletableFuture.failedFuture(refused())
-                : CompletableFuture.completedFuture(new Commands(link));
+                : CompletableFuture.completedFuture(new Commands(link, timeout));
     }
 
     @Override
@@ -113,6 +128,7 @@ public final class FakeNetwork implements Connector {
         private boolean losingReplies;
         private int open;
         private int forgotten;
+        private int drops;
 
         private Link(Function<List<String>, List<String>> server) {
             this.server = server;
@@ -148,6 +164,11 @@ public final class FakeNetwork implements Connector {
             refusing = losingRequests = losingReplies = false;
         }
 
+        /** How often this client has dropped a command connection in order to reconnect. */
+        public int drops() {
+            return drops;
+        }
+
         /** How many subscriptions this client has at the server. */
         public int subscriptions() {
             return subscribers.size();
@@ -160,62 +181,97 @@ public final class FakeNetwork implements Connector {
         }
     }
 
+    private void deliver(Runnable event) {
+        if (reading) event.run();
+        else unread.add(event);
+    }
+
+    /** Its timers wait while the process does not read. */
+    private final class ProcessTime implements TimeSource {
+
+        @Override
+        public long nanos() {
+            return time.nanos();
+        }
+
+        @Override
+        public long wallMillis() {
+            return time.wallMillis();
+        }
+
+        @Override
+        public Subscription schedule(long delayNanos, Runnable task) {
+            return time.schedule(delayNanos, () -> deliver(task));
+        }
+    }
+
     private final class Commands implements CommandConnection {
 
         private final Link link;
-        private final List<CompletableFuture<List<String>>> inFlight = new ArrayList<>();
-        private final int forgottenBefore;
+        private final PendingCommands pending;
+        private int forgottenBefore;
+        private int socket;
         private boolean closed;
 
-        Commands(Link link) {
+        Commands(Link link, Duration timeout) {
             this.link = link;
+            pending = new PendingCommands(
+                    new ProcessTime(), timeout, Redirection::classify, thread -> false, this::drop, this::openAnother);
             forgottenBefore = link.forgotten;
             link.open++;
         }
 
         @Override
         public CompletionStage<List<String>> command(List<String> parts) {
-            if (!isUp()) return CompletableFuture.failedFuture(refused());
-            CompletableFuture<List<String>> reply = new CompletableFuture<>();
-            inFlight.add(reply);
-            time.schedule(TIMEOUT.toNanos(), () -> deliver(() -> giveUp(reply)));
+            return command(parts, false);
+        }
+
+        @Override
+        public CompletionStage<List<String>> command(List<String> parts, boolean untimed) {
+            if (closed || link.refusing || (!untimed && pending.isSilent()))
+                return CompletableFuture.failedFuture(refused());
+            PendingCommands.Command command = pending.begin(parts, null, untimed, failure -> {});
+            command.markSent();
+            int sentOn = socket;
             long oneWay = link.roundTrip.toNanos() / 2;
             if (!link.losingRequests && link.forgotten == forgottenBefore)
                 time.schedule(oneWay, () -> {
-                    Runnable complete = execute(parts, reply);
-                    if (!link.losingReplies) time.schedule(oneWay, () -> deliver(complete));
+                    Runnable reply = execute(parts, command);
+                    if (!link.losingReplies)
+                        time.schedule(
+                                oneWay,
+                                () -> deliver(() -> {
+                                    if (socket == sentOn) reply.run();
+                                }));
                 });
-            return reply;
+            return command.outcome();
         }
 
-        private Runnable execute(List<String> parts, CompletableFuture<List<String>> reply) {
+        private Runnable execute(List<String> parts, PendingCommands.Command command) {
             try {
                 List<String> value = link.server.apply(parts);
-                return () -> reply.complete(value);
-            } catch (RuntimeException error) {
-                return () -> reply.completeExceptionally(error);
+                return () -> command.received(value, null);
+            } catch (ErrorLine error) {
+                return () -> command.received(List.of(), error.getMessage());
             }
         }
 
-        private void deliver(Runnable event) {
-            if (reading) event.run();
-            else unread.add(event);
-        }
-
-        @SuppressWarnings("CollectionUndefinedEquality") // a future equals only itself
-        private void giveUp(CompletableFuture<List<String>> reply) {
-            inFlight.remove(reply);
-            if (!reply.isDone()) reply.completeExceptionally(new OutcomeUnknownException("no reply", null));
+        @Override
+        public CompletionStage<CommandConnection> openAnother(Duration extraTimeout) {
+            return open(link, TIMEOUT.plus(extraTimeout));
         }
 
         @Override
         public boolean isUp() {
-            return !closed && !link.refusing;
+            return !closed && !link.refusing && !pending.isSilent();
         }
 
         @Override
         public void drop() {
-            List.copyOf(inFlight).forEach(this::giveUp);
+            if (!closed) link.drops++;
+            socket++;
+            forgottenBefore = link.forgotten;
+            pending.broken(new IllegalStateException("the connection broke"));
         }
 
         @Override

@@ -57,7 +57,7 @@ final class JedisCommands implements CommandConnection, ReconnectingWire.Reader 
             Function<Duration, CompletionStage<CommandConnection>> openAnother) {
         this.openAnother = openAnother;
         pendingCommands = new PendingCommands(
-                TimeSource.system(), commandTimeout, toException, ReconnectingWire::reads, this::drop);
+                TimeSource.system(), commandTimeout, toException, ReconnectingWire::reads, this::drop, openAnother);
         wire = new ReconnectingWire(connect, this);
         wire.start();
     }
@@ -69,18 +69,25 @@ final class JedisCommands implements CommandConnection, ReconnectingWire.Reader 
 
     @Override
     public CompletionStage<List<String>> command(List<String> parts) {
-        return send(parts, null);
+        return send(parts, null, false);
+    }
+
+    @Override
+    public CompletionStage<List<String>> command(List<String> parts, boolean untimed) {
+        return send(parts, null, untimed);
     }
 
     @Override
     public CompletionStage<List<String>> commandThenPing(List<String> parts, String text) {
-        return send(parts, text);
+        return send(parts, text, false);
     }
 
     /** @param ping the text of the {@code PING} behind the command; null if there is none */
-    private CompletionStage<List<String>> send(List<String> parts, @Nullable String ping) {
-        if (wire.isClosed() || link == null) return pendingCommands.notSent(this, wire.isClosed());
-        Request request = new Request(Wire.encoded(parts), ping, pendingCommands.begin(parts, ping, failure -> {}));
+    private CompletionStage<List<String>> send(List<String> parts, @Nullable String ping, boolean untimed) {
+        if (wire.isClosed() || link == null || (!untimed && pendingCommands.isSilent()))
+            return pendingCommands.notSent(this, wire.isClosed());
+        Request request =
+                new Request(Wire.encoded(parts), ping, pendingCommands.begin(parts, ping, untimed, failure -> {}));
         outgoing.add(request);
         write();
         return request.command.outcome();
@@ -218,7 +225,7 @@ final class JedisCommands implements CommandConnection, ReconnectingWire.Reader 
 
     @Override
     public boolean isUp() {
-        return link != null;
+        return link != null && !pendingCommands.isSilent();
     }
 
     @Override
