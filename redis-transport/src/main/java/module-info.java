@@ -16,6 +16,7 @@ module dev.holdfast.redis {
     requires static io.netty.buffer;
     requires static io.netty.common;
     requires static io.netty.handler;
+    requires static io.netty.resolver;
     requires static io.netty.transport;
     requires static io.github.resilience4j.circuitbreaker;
 

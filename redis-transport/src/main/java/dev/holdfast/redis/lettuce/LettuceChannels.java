@@ -4,7 +4,6 @@ import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.connection.Subscriptions.Channels;
 import dev.holdfast.redis.connection.Subscriptions.Listener;
 import io.lettuce.core.RedisChannelHandler;
-import io.lettuce.core.RedisCommandTimeoutException;
 import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
 import io.lettuce.core.pubsub.RedisPubSubListener;
@@ -43,7 +42,6 @@ final class LettuceChannels extends RedisPubSubAdapter<String, String>
 
     LettuceChannels(StatefulRedisPubSubConnection<String, String> connection) {
         this.connection = connection;
-        Sockets.disableCommandTimeout(connection);
         connection.addListener((RedisConnectionStateListener) this);
         connection.addListener((RedisPubSubListener<String, String>) this);
     }
@@ -52,9 +50,7 @@ final class LettuceChannels extends RedisPubSubAdapter<String, String>
     public void add(Listener listener) {
         listeners.add(listener);
         connection.async().subscribe(listener.channel()).whenComplete((reply, failure) -> {
-            // This timeout is a setting of the application's client. How long subscribing may take is up to the
-            // caller.
-            if (failure != null && !(failure instanceof RedisCommandTimeoutException)) listener.refused(failure);
+            if (failure != null) listener.refused(failure);
         });
     }
 

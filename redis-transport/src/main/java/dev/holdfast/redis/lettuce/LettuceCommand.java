@@ -1,20 +1,19 @@
 package dev.holdfast.redis.lettuce;
 
 import dev.holdfast.redis.connection.PendingCommands;
+import io.lettuce.core.api.StatefulConnection;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.output.CommandOutput;
 import io.lettuce.core.protocol.Command;
 import io.lettuce.core.protocol.CommandArgs;
 import io.lettuce.core.protocol.CommandType;
 import io.lettuce.core.protocol.ProtocolKeyword;
-import io.lettuce.core.protocol.RedisCommand;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,9 +48,9 @@ final class LettuceCommand extends Command<String, String, List<String>> {
     }
 
     /** Hands this command, and a {@code PING} behind it, to Lettuce. */
-    void writeTo(Consumer<RedisCommand<String, String, ?>> one, Consumer<List<RedisCommand<String, String, ?>>> both) {
-        if (ping == null) one.accept(this);
-        else both.accept(List.of(this, ping));
+    void writeTo(StatefulConnection<String, String> connection) {
+        if (ping == null) connection.dispatch(this);
+        else connection.dispatch(List.of(this, ping));
     }
 
     @Override

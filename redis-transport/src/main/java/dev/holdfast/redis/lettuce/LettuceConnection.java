@@ -7,7 +7,6 @@ import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.api.StatefulRedisConnection;
-import io.lettuce.core.protocol.DefaultEndpoint;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.internal.ThreadExecutorMap;
 import java.net.SocketAddress;
@@ -24,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class LettuceConnection implements CommandConnection {
 
     private final StatefulRedisConnection<String, String> connection;
-    private final @Nullable DefaultEndpoint withoutTimeouts;
     private final PendingCommands pendingCommands;
     private final Function<Duration, CompletionStage<CommandConnection>> openAnother;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -42,9 +40,8 @@ final class LettuceConnection implements CommandConnection {
             Duration commandTimeout,
             Function<String, RuntimeException> toException,
             Function<Duration, CompletionStage<CommandConnection>> openAnother) {
-        Sockets.checkOptions(connection);
+        Sockets.endpoint(connection);
         this.connection = connection;
-        this.withoutTimeouts = Sockets.withoutTimeouts(connection);
         this.openAnother = openAnother;
         this.pendingCommands = new PendingCommands(
                 TimeSource.system(), commandTimeout, toException, EventLoop::owns, this::drop, openAnother);
@@ -67,8 +64,6 @@ final class LettuceConnection implements CommandConnection {
     }
 
     private CompletionStage<List<String>> send(List<String> parts, @Nullable String ping, boolean untimed) {
-        // With the options of an application's client, Lettuce may queue what it cannot send for as long as there is
-        // no server.
         if (closed.get() || !connection.isOpen() || (!untimed && pendingCommands.isSilent()))
             return pendingCommands.notSent(this, closed.get());
         EventExecutor loop = eventLoop;
@@ -76,8 +71,7 @@ final class LettuceConnection implements CommandConnection {
         LettuceCommand command = new LettuceCommand(parts, ping, untimed, pendingCommands);
         if (loop == null) command.pending().outcome().thenRun(() -> eventLoop = ThreadExecutorMap.currentExecutor());
         try {
-            if (withoutTimeouts == null) command.writeTo(connection::dispatch, connection::dispatch);
-            else command.writeTo(withoutTimeouts::write, withoutTimeouts::write);
+            command.writeTo(connection);
         } catch (RuntimeException e) {
             command.pending().fail(e);
         }
@@ -116,9 +110,7 @@ final class LettuceConnection implements CommandConnection {
 
     private final class Breaks implements RedisConnectionStateListener {
 
-        /**
-         * Fails the commands in flight. With the options of an application's client, Lettuce itself may do so only later.
-         */
+        /** Fails the commands in flight. Lettuce itself may do so only later. */
         @Override
         public void onRedisDisconnected(RedisChannelHandler<?, ?> connection) {
             eventLoop = null;

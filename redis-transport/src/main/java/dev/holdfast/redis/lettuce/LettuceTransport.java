@@ -31,9 +31,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -110,15 +110,11 @@ public final class LettuceTransport extends ForwardingTransport {
      * longest. The client needs a default URI. For a Redis Cluster use {@link #of(RedisClusterClient)}.
      *
      * <p>The timeout of the client's URI applies to commands if it was set, and is from 10 ms to 1 min; else it is 2 s.
-     * The client's options apply to connecting and to the size of the request queue. Its {@code TimeoutOptions}, and
-     * its options for commands without a connection, do not apply: see the class. If it has {@code TimeoutOptions}
-     * with a timeout for each command, and not the connection's, then its command listeners and its tracing do not
-     * see the commands of this transport.
+     * The transport uses the client's threads, its options for connecting, its tracing and its command listeners. It does not use
+     * the client's {@code TimeoutOptions}, request queue size or reconnect settings: its connections reconnect with a backoff of
+     * at most 1 s. The client and its own connections are not changed.
      *
      * <p>If the client's URI names Sentinels, the transport asks them itself, as with {@link #builder}.
-     *
-     * <p>A client with {@code autoReconnect(false)} causes a warning in the log: after the first break of its
-     * connection no lock can be acquired any more.
      *
      * @param client the application's client
      * @return the transport; close it at the end
@@ -149,15 +145,26 @@ public final class LettuceTransport extends ForwardingTransport {
         EventLoop.mustNotBlock("connecting");
         ConnectAttempt attempt =
                 ConnectAttempt.now("the client's server", Builder.CONNECT_TIMEOUT, LettuceTransport::serverError);
-        RedisURI uri = SentinelConnector.uriOf(client);
-        if (uri != null && SentinelConnector.namesSentinels(uri)) {
-            Duration timeout = commandTimeout != null
-                    ? commandTimeout
-                    : CommandTimeout.of(uri.getTimeout(), RedisURI.DEFAULT_TIMEOUT_DURATION);
-            return new LettuceTransport(SentinelConnector.connect(attempt, client, uri, timeout), () -> {});
+        RedisURI uri = DerivedClient.uriOf(client);
+        if (uri == null) return new LettuceTransport(connect(attempt, client, null, commandTimeout), () -> {});
+        return over(new DerivedClient(client, uri), derived -> connect(attempt, derived, uri, commandTimeout));
+    }
+
+    private static LettuceTransport over(DerivedClient derived, Function<RedisClient, RedisTransport> connect) {
+        try {
+            return new LettuceTransport(connect.apply(derived.client()), derived::close);
+        } catch (RuntimeException e) {
+            derived.close();
+            throw e;
         }
+    }
+
+    private static RedisTransport connect(
+            ConnectAttempt attempt, RedisClient client, @Nullable RedisURI uri, @Nullable Duration commandTimeout) {
+        if (uri != null && SentinelConnector.namesSentinels(uri))
+            return SentinelConnector.connect(attempt, client, uri, timeout(commandTimeout, uri.getTimeout()));
         ServerTransport server = connectSingle(attempt, client, commandTimeout);
-        if (!server.server().cluster()) return new LettuceTransport(server, () -> {});
+        if (!server.server().cluster()) return server;
         server.close();
         throw BackendUnavailableException.permanentFailure(
                 "the client's server is in cluster mode: give a RedisClusterClient instead", null);
@@ -198,19 +205,12 @@ public final class LettuceTransport extends ForwardingTransport {
                 ConnectAttempt.now("the client's cluster", Builder.CONNECT_TIMEOUT, LettuceTransport::serverError);
         // These have the credentials and the encryption of the seed through which they were found.
         List<RedisURI> nodes = attempt.open(() -> urisOf(client), known -> {});
-        RedisClient nodeClient = RedisClient.create(client.getResources());
-        // A command to a dead node must fail at once, so that the caller can repeat it at the slot's new owner.
-        nodeClient.setOptions(ManagedClient.withRequiredOptions(client.getOptions()));
-        Runnable closeClient = () -> nodeClient.shutdownAsync(0, 0, TimeUnit.SECONDS);
-        try {
-            Duration timeout = commandTimeout != null
-                    ? commandTimeout
-                    : CommandTimeout.of(nodes.get(0).getTimeout(), RedisURI.DEFAULT_TIMEOUT_DURATION);
-            return new LettuceTransport(connectCluster(attempt, nodeClient, nodes, timeout), closeClient);
-        } catch (RuntimeException e) {
-            closeClient.run();
-            throw e;
-        }
+        Duration timeout = timeout(commandTimeout, nodes.get(0).getTimeout());
+        return over(new DerivedClient(client, null), derived -> connectCluster(attempt, derived, nodes, timeout));
+    }
+
+    private static Duration timeout(@Nullable Duration given, Duration ofClient) {
+        return given != null ? given : CommandTimeout.of(ofClient, RedisURI.DEFAULT_TIMEOUT_DURATION);
     }
 
     private static List<RedisURI> urisOf(RedisClusterClient client) {
@@ -234,9 +234,7 @@ public final class LettuceTransport extends ForwardingTransport {
         StatefulRedisConnection<String, String> connection =
                 attempt.open(() -> client.connect(StringCodec.UTF8), Sockets::close);
         try {
-            Duration timeout = commandTimeout != null
-                    ? commandTimeout
-                    : CommandTimeout.of(connection.getTimeout(), RedisURI.DEFAULT_TIMEOUT_DURATION);
+            Duration timeout = timeout(commandTimeout, connection.getTimeout());
             CommandConnection commands = openCommandConnection(attempt, client, connection, timeout);
             ServerTraits traits = ServerProbe.probe(attempt, commands::command);
             // Not with the commands, though RESP3 allows that: a server cuts subscribers off when large replies pile

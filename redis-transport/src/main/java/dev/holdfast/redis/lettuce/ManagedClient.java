@@ -35,8 +35,12 @@ final class ManagedClient {
     /** A connection whose data is not acknowledged for this long is dead. */
     private static final Duration UNACKNOWLEDGED_TIMEOUT = Duration.ofSeconds(5);
 
-    private static final Duration SHORTEST_RECONNECT = Duration.ofMillis(20);
-    private static final Duration LONGEST_RECONNECT = Duration.ofSeconds(1);
+    /**
+     * Random within a growing range, so that the clients of a server do not all reconnect at once. At most 1 s, including the
+     * 100 ms tick of Lettuce's timer.
+     */
+    static final Delay RECONNECT_DELAY =
+            Delay.fullJitter(Duration.ofMillis(20), Duration.ofMillis(900), 20, TimeUnit.MILLISECONDS);
 
     /** Nobody can subscribe to the events of this client. */
     private static final EventBus NO_EVENTS = new EventBus() {
@@ -61,13 +65,11 @@ final class ManagedClient {
 
     /** The resources of a managed client. */
     static ClientResources.Builder resources() {
-        // Each delay is random within a growing range, so that the clients of a server do not all reconnect at once.
-        Delay delay = Delay.fullJitter(SHORTEST_RECONNECT, LONGEST_RECONNECT, 20, TimeUnit.MILLISECONDS);
         return ClientResources.builder()
                 .commandLatencyRecorder(CommandLatencyRecorder.disabled())
                 .eventBus(NO_EVENTS)
-                .nettyCustomizer(Reconnector.installing(delay, ManagedClient::addHandlers))
-                .reconnectDelay(delay);
+                .nettyCustomizer(Reconnector.installing(RECONNECT_DELAY, ManagedClient::addHandlers))
+                .reconnectDelay(RECONNECT_DELAY);
     }
 
     private static void addHandlers(Channel channel) {

@@ -1,6 +1,5 @@
 package dev.holdfast.redis.lettuce;
 
-import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.connection.Address;
@@ -10,13 +9,10 @@ import dev.holdfast.redis.failover.PrimaryTransport;
 import dev.holdfast.redis.failover.Sentinels;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
-import java.lang.System.Logger.Level;
-import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Connects to a primary that Sentinels watch. Lettuce's own support does not do: it believes the first Sentinel that
@@ -25,29 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SentinelConnector {
 
-    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.redis");
-
     private SentinelConnector() {}
-
-    /**
-     * The URI that an application gave its client. Lettuce keeps it to itself, but it has the Sentinels and their
-     * credentials, and a transport that does not ask them stays with a primary that was replaced. Null if it cannot be read,
-     * which is logged.
-     */
-    static @Nullable RedisURI uriOf(RedisClient client) {
-        try {
-            Field uri = RedisClient.class.getDeclaredField("redisURI");
-            uri.setAccessible(true);
-            return (RedisURI) uri.get(client);
-        } catch (ReflectiveOperationException | RuntimeException e) {
-            LOG.log(
-                    Level.WARNING,
-                    "cannot see whether the Lettuce client uses Sentinels ({0}): if it does, locks stay with a primary that"
-                            + " was replaced until that refuses writes. Give the address of the Sentinels instead.",
-                    e.toString());
-            return null;
-        }
-    }
 
     /** Whether the URI names Sentinels. */
     static boolean namesSentinels(RedisURI uri) {

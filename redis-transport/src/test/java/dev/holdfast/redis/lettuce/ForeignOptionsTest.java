@@ -14,13 +14,22 @@ import dev.holdfast.redis.testing.RedisServer;
 import dev.holdfast.redis.testing.Stages;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisURI;
 import io.lettuce.core.TimeoutOptions;
+import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.cluster.ClusterClientOptions;
+import io.lettuce.core.codec.RedisCodec;
+import io.lettuce.core.event.command.CommandListener;
+import io.lettuce.core.event.command.CommandStartedEvent;
+import io.lettuce.core.resource.ClientResources;
+import io.lettuce.core.resource.Delay;
 import io.netty.util.HashedWheelTimer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -116,19 +125,79 @@ class ForeignOptionsTest {
         }
     }
 
-    /** It worked before, and a short run needs no reconnect. */
+    private void comesBackAfterACut(RedisTransport transport) {
+        AtomicInteger resumed = new AtomicInteger();
+        transport.subscribe("news", message -> {}, resumed::incrementAndGet);
+        proxy.cut(FaultProxy.Cut.FIN);
+        Awaitility.await().until(() -> resumed.get() > 0);
+        Awaitility.await().ignoreExceptions().until(() -> !ask(transport).join().isEmpty());
+    }
+
     @Test
-    void aClientWithoutReconnectCausesAWarningAndWorks() {
+    void connectionsReconnectAlthoughTheClientsOwnDoNot() {
         client.setOptions(ClientOptions.builder().autoReconnect(false).build());
-        try (Logs logs = Logs.of("dev.holdfast.redis.lettuce.Sockets");
-                LettuceTransport transport = LettuceTransport.of(client)) {
-            assertThat(ask(transport).orTimeout(20, TimeUnit.SECONDS).join()).isNotEmpty();
-            assertThat(logs.warnings()).anySatisfy(each -> assertThat(each).contains("autoReconnect(false)"));
+        try (LettuceTransport transport = LettuceTransport.of(client)) {
+            comesBackAfterACut(transport);
+        }
+        assertThat(client.getOptions().isAutoReconnect()).isFalse();
+    }
+
+    @Test
+    void theBackoffOfTheClientAppliesOnlyToItsOwnConnections() {
+        ClientResources resources = ClientResources.builder()
+                .reconnectDelay(Delay.constant(Duration.ofHours(1)))
+                .build();
+        RedisClient slow = RedisClient.create(resources, proxy.uri());
+        try {
+            StatefulRedisConnection<String, String> theirs = slow.connect();
+            try (LettuceTransport transport = LettuceTransport.of(slow)) {
+                comesBackAfterACut(transport);
+            }
+            assertThat(theirs.isOpen()).isFalse();
+            assertThat(resources.eventExecutorGroup().isShuttingDown()).isFalse();
+            assertThat(slow.connect().sync().ping()).isEqualTo("PONG");
+        } finally {
+            slow.shutdown();
+            assertThat(resources
+                            .shutdown(0, 0, TimeUnit.SECONDS)
+                            .awaitUninterruptibly()
+                            .isSuccess())
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void theClientsCommandListenersSeeTheCommands() {
+        List<String> seen = new CopyOnWriteArrayList<>();
+        client.addListener(new CommandListener() {
+            @Override
+            public void commandStarted(CommandStartedEvent event) {
+                seen.add(event.getCommand().getType().toString());
+            }
+        });
+        try (LettuceTransport transport = LettuceTransport.of(client)) {
+            assertThat(ask(transport).join()).containsExactly("here");
+        }
+        assertThat(seen).contains("EVAL");
+    }
+
+    @Test
+    void aProxyOfAClientWorksWithAWarning() {
+        RedisClient delegating = new RedisClient(client.getResources(), new RedisURI()) {
+            @Override
+            public <K, V> StatefulRedisConnection<K, V> connect(RedisCodec<K, V> codec) {
+                return client.connect(codec);
+            }
+        };
+        try (Logs logs = Logs.of("dev.holdfast.redis");
+                LettuceTransport transport = LettuceTransport.of(delegating)) {
+            assertThat(ask(transport).join()).containsExactly("here");
+            assertThat(logs.warnings()).anySatisfy(each -> assertThat(each).contains("reconnect backoff"));
         }
     }
 
     /**
-     * For a cluster every connection is opened with the client's options, changed where this library needs other
+     * Every connection is opened with the client's options, changed where this library needs other
      * values.
      */
     @Test

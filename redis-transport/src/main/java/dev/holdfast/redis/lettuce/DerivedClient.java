@@ -1,0 +1,83 @@
+package dev.holdfast.redis.lettuce;
+
+import dev.holdfast.lock.internal.AsyncLog;
+import io.lettuce.core.AbstractRedisClient;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisURI;
+import io.lettuce.core.event.DefaultEventPublisherOptions;
+import io.lettuce.core.event.command.CommandListener;
+import io.lettuce.core.resource.ClientResources;
+import java.lang.System.Logger.Level;
+import java.lang.reflect.Field;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client with the threads and settings of an application's client, but with the reconnect backoff and the required options of a
+ * {@link ManagedClient}. Lettuce's default backoff grows to 30 s, which costs a lease, and it cannot be set for one connection.
+ *
+ * <p>Lettuce's watchdog reconnects, not {@link Reconnector}, which would bypass the application's {@code SocketAddressResolver}.
+ */
+final class DerivedClient {
+
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.redis");
+
+    private final RedisClient client;
+
+    /** @param uri the default server; null for none */
+    DerivedClient(AbstractRedisClient application, @Nullable RedisURI uri) {
+        ClientResources theirs = application.getResources();
+        // Not by mutate(): the copy would stop the application's threads when it is shut down.
+        ClientResources resources = ClientResources.builder()
+                .eventLoopGroupProvider(theirs.eventLoopGroupProvider())
+                .eventExecutorGroup(theirs.eventExecutorGroup())
+                .timer(theirs.timer())
+                .eventBus(theirs.eventBus())
+                .addressResolverGroup(theirs.addressResolverGroup())
+                .socketAddressResolver(theirs.socketAddressResolver())
+                .nettyCustomizer(theirs.nettyCustomizer())
+                .tracing(theirs.tracing())
+                .commandLatencyRecorder(theirs.commandLatencyRecorder())
+                .commandLatencyPublisherOptions(DefaultEventPublisherOptions.disabled())
+                .reconnectDelay(ManagedClient.RECONNECT_DELAY)
+                .build();
+        client = uri == null ? RedisClient.create(resources) : RedisClient.create(resources, uri);
+        client.setOptions(ManagedClient.withRequiredOptions(application.getOptions()));
+        if (read(application, AbstractRedisClient.class, "commandListeners") instanceof List<?> listeners)
+            listeners.forEach(listener -> client.addListener((CommandListener) listener));
+    }
+
+    /** The client's default URI, which Lettuce does not expose. Null if it cannot be read, as from a proxy; that is logged. */
+    static @Nullable RedisURI uriOf(RedisClient client) {
+        if (read(client, RedisClient.class, "redisURI") instanceof RedisURI uri
+                && (uri.getHost() != null || uri.getSocket() != null || SentinelConnector.namesSentinels(uri)))
+            return uri;
+        LOG.log(
+                Level.WARNING,
+                "Cannot read the URI of the Lettuce client: its own reconnect backoff applies, which can cost leases, and its"
+                        + " Sentinels are not polled. Connect by URI instead.");
+        return null;
+    }
+
+    private static @Nullable Object read(AbstractRedisClient client, Class<?> owner, String name) {
+        try {
+            Field field = owner.getDeclaredField(name);
+            field.setAccessible(true);
+            return field.get(client);
+        } catch (ReflectiveOperationException | RuntimeException e) {
+            return null;
+        }
+    }
+
+    RedisClient client() {
+        return client;
+    }
+
+    /** Closes the connections without blocking. The threads are the application's, and keep running. */
+    @SuppressWarnings("FutureReturnValueIgnored") // a failure to close has no remedy
+    void close() {
+        client.shutdownAsync(0, 0, TimeUnit.SECONDS);
+        client.getResources().shutdown(0, 0, TimeUnit.SECONDS);
+    }
+}
