@@ -255,6 +255,8 @@
               <exclude>none</exclude>
             </excludes>
             <systemPropertyVariables>
+              <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
+              <junit.jupiter.extensions.autodetection.include>dev.holdfast.*</junit.jupiter.extensions.autodetection.include>
               <java.util.logging.config.file>${maven.multiModuleProjectDirectory}/.mvn/test-logging.properties</java.util.logging.config.file>
             </systemPropertyVariables>
           </configuration>

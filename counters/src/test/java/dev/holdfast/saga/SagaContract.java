@@ -17,6 +17,7 @@ import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.LeaseStore;
+import dev.holdfast.lock.testing.TestSeed;
 import dev.holdfast.saga.SagaOutcome.Compensated;
 import dev.holdfast.saga.SagaOutcome.Completed;
 import dev.holdfast.saga.SagaOutcome.Stuck;
@@ -27,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
@@ -48,7 +48,7 @@ abstract class SagaContract {
 
     private static final String ID = "order:4711";
 
-    private final String name = "saga-" + UUID.randomUUID();
+    private final String name = "saga-" + TestSeed.uniqueName();
     private final Town town = new Town();
     private final List<AutoCloseable> opened = new ArrayList<>();
     private LeaseStore leases;

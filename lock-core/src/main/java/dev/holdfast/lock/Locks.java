@@ -8,11 +8,11 @@ import dev.holdfast.lock.engine.NamedSemaphore;
 import dev.holdfast.lock.engine.ReentrantHolds;
 import dev.holdfast.lock.inspect.Inspector;
 import dev.holdfast.lock.internal.CallbackExecutors;
+import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.spi.Mode;
 import dev.holdfast.lock.spi.TimeSource;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -192,7 +192,7 @@ public final class Locks implements AutoCloseable {
         private String application = "";
 
         private @Nullable String clientId;
-        private LongSupplier random = new SecureRandom()::nextLong;
+        private @Nullable LongSupplier random;
 
         private Builder(LeaseStore store) {
             this.store = store;
@@ -315,7 +315,7 @@ public final class Locks implements AutoCloseable {
                     time,
                     application,
                     clientId,
-                    random,
+                    random == null ? Randomness.secure(time)::nextLong : random,
                     null);
             client.tell(listener -> listener.opened(client.occupancy));
             return new Locks(client);

@@ -1,17 +1,19 @@
 package dev.holdfast.testing;
 
+import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.random.RandomGenerator;
 
 /**
  * The clock and timer of one process in a {@link Race}. While the process is paused, as by a long garbage collection, the
  * clock goes on, and what is due waits. Used by one thread at a time.
  */
-final class ProcessClock implements TimeSource {
+final class ProcessClock implements TimeSource, Randomness.Seeded {
 
     private final TestClock clock;
     private final boolean mayPause;
@@ -26,6 +28,11 @@ final class ProcessClock implements TimeSource {
 
     boolean mayPause() {
         return mayPause;
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return clock.random();
     }
 
     @Override

@@ -1,13 +1,16 @@
 package dev.holdfast.testing;
 
+import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.random.RandomGenerator;
 
 /**
  * A clock that can be moved on. What is scheduled runs one after the other, each task at its own time, on the thread that
@@ -15,7 +18,7 @@ import java.util.concurrent.locks.ReentrantLock;
  *
  * <p>Thread-safe.
  */
-final class TestClock implements TimeSource {
+final class TestClock implements TimeSource, Randomness.Seeded {
 
     private record Task(long due, long number, Runnable body) {}
 
@@ -27,6 +30,7 @@ final class TestClock implements TimeSource {
     private final Condition scheduled = state.newCondition();
     private final TreeSet<Task> tasks =
             new TreeSet<>(Comparator.comparingLong(Task::due).thenComparingLong(Task::number));
+    private final Random random = new Random(0);
     private final boolean running;
     private final long wallOrigin;
     private final long origin;
@@ -53,6 +57,11 @@ final class TestClock implements TimeSource {
     }
 
     /** Since the clock was created. */
+    @Override
+    public RandomGenerator random() {
+        return random;
+    }
+
     @Override
     public long nanos() {
         state.lock();

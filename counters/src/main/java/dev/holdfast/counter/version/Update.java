@@ -3,12 +3,12 @@ package dev.holdfast.counter.version;
 import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.internal.Backoff;
 import dev.holdfast.lock.internal.Blocking.ScheduledThread;
+import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.spi.Check;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 
 /** Optimistic update: reads, changes and writes, and starts again if another client wrote in between. */
@@ -77,9 +77,9 @@ final class Update<T> {
         return elapsed;
     }
 
-    private static long random(long bound) {
+    private long random(long bound) {
         return Thread.currentThread() instanceof ScheduledThread thread
                 ? thread.random(bound)
-                : ThreadLocalRandom.current().nextLong(bound);
+                : Randomness.jitter(steps.time()).nextLong(bound);
     }
 }

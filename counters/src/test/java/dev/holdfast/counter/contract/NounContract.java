@@ -5,10 +5,10 @@ import dev.holdfast.counter.Counters;
 import dev.holdfast.counter.spi.CounterStore;
 import dev.holdfast.counter.version.VersionedOptions;
 import dev.holdfast.counter.version.VersionedValue;
+import dev.holdfast.lock.testing.TestSeed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 /** Shared parts of the contracts: a store, clients of it, and threads. A binding supplies the fixture. */
 public abstract class NounContract implements CounterBinding {
 
-    protected final String name = "noun:" + UUID.randomUUID();
+    protected final String name = "noun:" + TestSeed.uniqueName();
     protected CounterFixture fixture;
     private final List<AutoCloseable> opened = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -110,7 +110,8 @@ public abstract class NounContract implements CounterBinding {
     /** Lets at least this much time pass for the store. */
     protected final void pass(Duration time) {
         VersionedOptions brief = VersionedOptions.defaults().withExpiry(time);
-        VersionedValue<String> clock = VersionedValue.on(client(), "clock:" + UUID.randomUUID(), Codec.text(), brief);
+        VersionedValue<String> clock =
+                VersionedValue.on(client(), "clock:" + TestSeed.uniqueName(), Codec.text(), brief);
         clock.setIfAbsent("");
         await(() -> clock.read().value().isEmpty());
     }

@@ -28,7 +28,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -314,8 +313,7 @@ public abstract class ReservationContract extends NounContract {
     private static long trade(BoundedCounter counter) {
         long committed = 0;
         for (int i = 0; i < 25; i++) {
-            Optional<Reservation> made =
-                    counter.reserve(ThreadLocalRandom.current().nextLong(1, 8));
+            Optional<Reservation> made = counter.reserve(1 + i % 7);
             if (made.isEmpty()) continue;
             if (i % 2 == 0) made.get().close();
             else if (made.get().commit() == Settlement.COMMITTED)

@@ -4,6 +4,7 @@ import dev.holdfast.lock.DistributedLock;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
@@ -67,7 +68,7 @@ final class Candidate {
         listener = settings.listener;
         callbacks = new OrderedCallbacks(settings.callbacks);
         Long seed = settings.seed;
-        backoff = new CampaignBackoff(seed == null ? time.nanos() ^ System.identityHashCode(this) : seed);
+        backoff = new CampaignBackoff(seed == null ? Randomness.jitter(time).nextLong() : seed);
     }
 
     @Nullable

@@ -18,6 +18,7 @@ import dev.holdfast.lock.internal.EventQueue;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.LeaseHolder;
 import dev.holdfast.lock.internal.Listeners;
+import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.introspect.ClientQueries;
 import dev.holdfast.lock.spi.GrantListener;
@@ -28,9 +29,7 @@ import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import java.lang.System.Logger.Level;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -183,7 +182,7 @@ public final class LockClient implements GrantListener, LeaseHolder {
         lossNotifications = new EventQueue("whenLost()", callbacks, WHEN_LOST_THREADS, Integer.MAX_VALUE);
         this.time = time;
         this.random = random;
-        id = clientId == null ? randomId() : clientId;
+        id = clientId == null ? Randomness.clientId(time) : clientId;
         lastHeartbeat = AskedAt.now(time);
         lastAttempt = reconnectedAt = time.nanos();
         claims = new ClaimLength(time.nanos());
@@ -292,13 +291,6 @@ public final class LockClient implements GrantListener, LeaseHolder {
     }
 
     // ---- owner ids
-
-    /** 128 random bits: client ids never collide, and cannot be guessed. */
-    private static String randomId() {
-        byte[] bits = new byte[16];
-        new SecureRandom().nextBytes(bits);
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(bits);
-    }
 
     String id() {
         return id;

@@ -4,12 +4,11 @@ import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.internal.Retries;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
@@ -59,9 +58,7 @@ final class MeetingClient {
         patience = settings.patience;
         retries = new Retries(time, patience);
         callbacks = settings.callbacks;
-        byte[] bits = new byte[16];
-        new SecureRandom().nextBytes(bits);
-        id = Base64.getUrlEncoder().withoutPadding().encodeToString(bits);
+        id = Randomness.clientId(time);
         messages = store.subscribe(id, new MeetingStore.MeetingListener() {
             @Override
             public void changed(String name) {

@@ -13,6 +13,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.holdfast.lock.internal.Randomness;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -130,6 +131,8 @@ class LockCoreArchitectureTest {
 
     @ArchTest
     static final ArchRule chanceComesFromNowhere = noClasses()
+            .that()
+            .doNotBelongToAnyOf(Randomness.class)
             .should()
             .callConstructor(Random.class)
             .orShould()

@@ -9,10 +9,10 @@ import dev.holdfast.lock.engine.Claims;
 import dev.holdfast.lock.engine.Leftovers;
 import dev.holdfast.lock.testing.ClientClock;
 import dev.holdfast.lock.testing.FaultyStore;
+import dev.holdfast.lock.testing.TestSeed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -30,7 +30,7 @@ public abstract class Contract implements Binding {
     private final List<Call<?>> calls = new ArrayList<>();
 
     /** A name that no other test uses. */
-    protected final String name = "contract-" + UUID.randomUUID();
+    protected final String name = "contract-" + TestSeed.uniqueName();
 
     protected LockFixture fixture;
 

@@ -2,10 +2,10 @@ package dev.holdfast.lock.contract;
 
 import dev.holdfast.lock.meeting.Meetings;
 import dev.holdfast.lock.testing.FaultyMeetingStore;
+import dev.holdfast.lock.testing.TestSeed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -27,7 +27,7 @@ public abstract class MeetingContract {
     private final List<Call<?>> calls = new ArrayList<>();
 
     /** A name that no other test uses. */
-    protected final String name = "meeting {%} " + UUID.randomUUID();
+    protected final String name = "meeting {%} " + TestSeed.uniqueName();
 
     protected MeetingFixture fixture;
     protected LockFixture world;

@@ -7,12 +7,12 @@ import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.ReleaseOutcome;
+import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.testing.FaultyStore.Fault;
 import dev.holdfast.lock.testing.FaultyStore.Verb;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -163,7 +163,7 @@ public abstract class ReconnectContract extends Contract {
     }
 
     private Peer copied() {
-        return peer(settings -> EngineAccess.withClientId(settings, name, new SecureRandom()::nextLong));
+        return peer(settings -> EngineAccess.withClientId(settings, name, Randomness.secure(fixture.time())::nextLong));
     }
 
     private LockLease take(Peer peer, Exclusive exclusive) {

@@ -9,6 +9,7 @@ import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.election.Leader;
 import dev.holdfast.lock.election.LeaderElection;
 import dev.holdfast.lock.election.LeaderObserver;
+import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.meeting.Meetings;
 import dev.holdfast.lock.memory.InMemoryLeaseStore;
 import dev.holdfast.lock.memory.InMemoryMeetingStore;
@@ -20,6 +21,7 @@ import dev.holdfast.lock.testing.VirtualTime;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -37,7 +39,7 @@ class FailingTimerTest {
     private final Locks locks =
             Locks.builder(store).time(failing).callbacks(new Trampoline()).build();
 
-    private final class FailingTime implements TimeSource {
+    private final class FailingTime implements TimeSource, Randomness.Seeded {
 
         private boolean always;
 
@@ -46,6 +48,11 @@ class FailingTimerTest {
 
         private void fail() {
             if (always || --next == 0) throw new InternalError("what memory that is short looks like");
+        }
+
+        @Override
+        public RandomGenerator random() {
+            return time.random();
         }
 
         @Override

@@ -1,5 +1,6 @@
 package dev.holdfast.lock.testing;
 
+import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
@@ -7,12 +8,13 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.random.RandomGenerator;
 
 /**
  * One client's view of a shared time. It may run at another rate, have its wall clock set, stall (a long garbage
  * collection: clocks go on, timers do not) or be suspended (a closed laptop: only the wall clock goes on).
  */
-public final class ClientClock implements TimeSource {
+public final class ClientClock implements TimeSource, Randomness.Seeded {
 
     private final TimeSource base;
     private final double rate;
@@ -35,6 +37,11 @@ public final class ClientClock implements TimeSource {
         this.base = base;
         this.rate = rate;
         begin = base.nanos();
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return Randomness.secure(base);
     }
 
     @Override

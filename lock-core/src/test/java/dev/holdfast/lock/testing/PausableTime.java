@@ -1,14 +1,16 @@
 package dev.holdfast.lock.testing;
 
+import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.random.RandomGenerator;
 
 /** The clock and timer of a process that can be paused, as by a GC pause. For tests with one thread. */
-public final class PausableTime implements TimeSource {
+public final class PausableTime implements TimeSource, Randomness.Seeded {
 
     private final VirtualTime time;
     private final Queue<Runnable> overdue = new ArrayDeque<>();
@@ -25,6 +27,11 @@ public final class PausableTime implements TimeSource {
         time.advance(duration);
         paused = false;
         while (!overdue.isEmpty()) overdue.remove().run();
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return time.random();
     }
 
     @Override

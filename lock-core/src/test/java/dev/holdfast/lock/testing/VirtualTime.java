@@ -1,11 +1,14 @@
 package dev.holdfast.lock.testing;
 
+import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.random.RandomGenerator;
 
 /**
  * Time that moves only when a test moves it. Due tasks run one after the other, in the order of their time, on the thread
@@ -14,7 +17,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * <p>The monotonic clock starts a few seconds before {@link Long#MAX_VALUE}, so that arithmetic which does not compare by
  * difference fails in every longer test.
  */
-public final class VirtualTime implements TimeSource {
+public final class VirtualTime implements TimeSource, Randomness.Seeded {
 
     private static final long NANOS_ORIGIN = Long.MAX_VALUE - 5_000_000_000L;
     private static final long WALL_ORIGIN = 1_750_000_000_000L;
@@ -23,11 +26,17 @@ public final class VirtualTime implements TimeSource {
     private final ReentrantLock mover = new ReentrantLock();
     private final TreeSet<Task> queue =
             new TreeSet<>(Comparator.comparingLong(Task::due).thenComparingLong(Task::number));
+    private final Random random = new Random(TestSeed.VALUE);
     private long elapsed;
     private long wallJump;
     private long tasks;
 
     private record Task(long due, long number, Runnable body) {}
+
+    @Override
+    public RandomGenerator random() {
+        return random;
+    }
 
     @Override
     public long nanos() {
