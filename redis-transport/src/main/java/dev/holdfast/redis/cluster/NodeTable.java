@@ -1,6 +1,7 @@
 package dev.holdfast.redis.cluster;
 
 import dev.holdfast.lock.internal.Blocking;
+import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.ServerTraits;
@@ -15,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -187,9 +189,9 @@ final class NodeTable {
         return digits.isEmpty() || digits.length() > 9 ? 0 : Integer.parseInt(digits);
     }
 
-    private static List<Node> healthyFirst(List<Node> nodes) {
+    private List<Node> healthyFirst(List<Node> nodes) {
         List<Node> shuffled = new ArrayList<>(nodes);
-        Collections.shuffle(shuffled);
+        Collections.shuffle(shuffled, new Random(Randomness.jitter(time).nextLong()));
         List<Node> ordered =
                 new ArrayList<>(shuffled.stream().filter(Node::isHealthy).toList());
         shuffled.stream().filter(node -> !node.isHealthy()).forEach(ordered::add);

@@ -2,6 +2,7 @@ package dev.holdfast.redis.cluster;
 
 import dev.holdfast.lock.internal.Backoff;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.connection.Activity;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
@@ -102,7 +102,7 @@ final class TopologyRefresher {
         lastQueryNanos = time.nanos();
         List<Node> known = nodesToQuery.get();
         if (known.isEmpty()) return;
-        Node node = known.get(ThreadLocalRandom.current().nextInt(known.size()));
+        Node node = known.get(Randomness.jitter(time).nextInt(known.size()));
         node.command(List.of("CLUSTER", "NODES"))
                 .thenApply(reply -> Topology.of(List.of(
                         NodeView.of(String.join("\n", reply), node.address().host()))))
@@ -122,8 +122,8 @@ final class TopologyRefresher {
         if (queried.isEmpty()) query.finish();
     }
 
-    private static long randomBetween(long least, long most) {
-        return ThreadLocalRandom.current().nextLong(least, most + 1);
+    private long randomBetween(long least, long most) {
+        return Randomness.jitter(time).nextLong(least, most + 1);
     }
 
     /** One query to several nodes, and their answers. */

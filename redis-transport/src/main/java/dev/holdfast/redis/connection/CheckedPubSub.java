@@ -4,6 +4,7 @@ import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Backoff;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.Gaps;
+import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -165,8 +165,7 @@ public final class CheckedPubSub implements PubSubConnection {
         send(channel);
         checkAfter(
                 switch (outcome) {
-                    case ARRIVED ->
-                        INTERVAL * 3 / 4 + ThreadLocalRandom.current().nextLong(INTERVAL / 2);
+                    case ARRIVED -> INTERVAL * 3 / 4 + Randomness.jitter(time).nextLong(INTERVAL / 2);
                     case REFUSED -> REFUSED_INTERVAL;
                     case PUBLISHED, UNKNOWN -> PATIENCE.nanos(replaced);
                 });
@@ -234,7 +233,7 @@ public final class CheckedPubSub implements PubSubConnection {
     private final class Echo {
 
         private final String text =
-                ECHO + Long.toUnsignedString(ThreadLocalRandom.current().nextLong(), Character.MAX_RADIX);
+                ECHO + Long.toUnsignedString(Randomness.jitter(time).nextLong(), Character.MAX_RADIX);
         private final CompletableFuture<@Nullable Void> answer = new CompletableFuture<>();
         private final AtomicReference<Outcome> outcome = new AtomicReference<>(Outcome.UNKNOWN);
         private final long sent = time.nanos();

@@ -1,8 +1,8 @@
 package dev.holdfast.redis.connection;
 
+import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
-import java.util.concurrent.ThreadLocalRandom;
 
 /** Repeats a task on the timer's thread until it is closed. Jitter keeps the clients of a fleet from running it together. */
 public final class PeriodicTask implements Subscription {
@@ -29,7 +29,7 @@ public final class PeriodicTask implements Subscription {
     }
 
     private void schedule() {
-        next = time.schedule(ThreadLocalRandom.current().nextLong(shortest, longest), this::run);
+        next = time.schedule(Randomness.jitter(time).nextLong(shortest, longest), this::run);
         if (closed) next.close();
     }
 

@@ -8,6 +8,7 @@ import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.DelayedCommands;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.spi.Copies;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
@@ -33,7 +34,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
@@ -331,7 +331,7 @@ public final class PrimaryTransport implements RedisTransport {
     private void resolveAfter(long interval, long from) {
         if (closed) return;
         // Random, so that clients do not all ask at the same time.
-        long period = interval * 3 / 4 + ThreadLocalRandom.current().nextLong(interval / 2);
+        long period = interval * 3 / 4 + Randomness.jitter(time).nextLong(interval / 2);
         long delay = Math.max(MIN_INTERVAL, from + period - time.nanos());
         nextResolve.getAndSet(time.schedule(delay, this::resolveIfNeeded)).close();
     }
