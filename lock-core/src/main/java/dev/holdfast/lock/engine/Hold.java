@@ -259,6 +259,11 @@ final class Hold {
 
     /** Renews the store lease. The stage fails if that was not possible, with the reason. */
     CompletableFuture<Void> renew() {
+        return renew(null);
+    }
+
+    /** @param ttl in place of the lease's duration, if not null */
+    CompletableFuture<Void> renew(@Nullable Duration ttl) {
         LockClient client = resource.client();
         return resource.callUnderMutex(actions -> {
             resource.loseExpired(actions);
@@ -267,7 +272,7 @@ final class Hold {
                 return CompletableFuture.failedFuture(new IllegalStateException(
                         "the lease of '" + resource.name() + "' has reached its maximum hold"));
             CompletableFuture<Void> done = new CompletableFuture<>();
-            storeLease.renew(this, done, actions);
+            storeLease.renew(this, ttl, done, actions);
             return done;
         });
     }

@@ -118,6 +118,11 @@ public abstract class LeaseHandle implements Lease, EngineLease {
     }
 
     @Override
+    public void expireAfter(Duration ttl) {
+        Futures.join(hold.renew(ttl));
+    }
+
+    @Override
     public boolean hasEnded() {
         return !hold.isHeld() || hold.storeLease.deadline().isOver(client().time.nanos());
     }

@@ -386,11 +386,31 @@ final class StoreLease implements Runnable {
     private record Renewing(
             long due, Duration lease, @Nullable BiConsumer<@Nullable Throwable, List<Runnable>> settle) {}
 
-    /** Renews the lease for the caller of this hold, and completes {@code done} with the outcome. */
-    void renew(Hold hold, CompletableFuture<Void> done, List<Runnable> actions) {
+    /**
+     * Renews the lease for the caller of this hold, and completes {@code done} with the outcome.
+     *
+     * @param ttl in place of the lease's duration, if not null
+     */
+    void renew(Hold hold, @Nullable Duration ttl, CompletableFuture<Void> done, List<Runnable> actions) {
         long now = client.time.nanos();
-        send(new Renewing(now, lease(now), (failure, after) -> settle(hold, failure, done, after)), actions);
+        if (ttl != null && ttl.toNanos() < deadline().remaining(client.time, now)) {
+            shorten(ttl, done, actions);
+            return;
+        }
+        Duration lease = ttl == null ? lease(now) : ttl;
+        send(new Renewing(now, lease, (failure, after) -> settle(hold, failure, done, after)), actions);
         actions.add(client.renewals::send);
+    }
+
+    /** A renewal never shortens a lease. The deadline moves first, because the store may execute this without a reply. */
+    private void shorten(Duration ttl, CompletableFuture<Void> done, List<Runnable> actions) {
+        setDeadline(AskedAt.now(client.time).plus(ttl));
+        setTimer(end, 0);
+        actions.add(() -> Futures.ask(() -> client.store.leaveAfter(resource.name(), owner, ttl))
+                .whenComplete((held, failure) -> {
+                    if (Boolean.TRUE.equals(held)) done.complete(null);
+                    else done.completeExceptionally(failure == null ? refusal() : Futures.cause(failure));
+                }));
     }
 
     /** Asks the store whether it still has the lease. That does not extend a lease with manual renewal. */
@@ -424,7 +444,6 @@ final class StoreLease implements Runnable {
                 })));
     }
 
-    /** For a hold that outlives a refused renewal, because it is being converted. */
     private LeaseLostException refusal() {
         return new LeaseLostException("the store refused to renew the lease of " + resource.subject());
     }

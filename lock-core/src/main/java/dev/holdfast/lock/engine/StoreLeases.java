@@ -23,7 +23,7 @@ final class StoreLeases {
     /** The lease that began last. */
     private @Nullable StoreLease latest;
 
-    /** A lower bound for all deadlines. It stays valid because deadlines only move to later times. */
+    /** A lower bound for the deadlines of several leases. It stays valid because those only move to later times. */
     private @Nullable Deadline first;
 
     void add(StoreLease storeLease) {

@@ -17,6 +17,13 @@ public interface EngineLease {
     ReleaseOutcome releaseAfter(Duration rest);
 
     /**
+     * Sets the TTL of a lock's manual lease, whatever its options say. Blocks and throws as {@link Lease#renew()} does.
+     *
+     * @param ttl from now; from 1 ms to 365 days, and may be shorter than what remains
+     */
+    void expireAfter(Duration ttl);
+
+    /**
      * The SHA-1 of the owner id, in lower-case hexadecimal digits. Present for
      * leases that may be retained: they use the numbers of several grants, so that the store's last number is not always that
      * of their own. The id itself is a secret, because whoever knows it can release the lock.

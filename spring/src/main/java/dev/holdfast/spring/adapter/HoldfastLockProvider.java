@@ -1,7 +1,9 @@
 package dev.holdfast.spring.adapter;
 
 import dev.holdfast.Holdfast;
+import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseOptions;
+import dev.holdfast.lock.internal.EngineLease;
 import dev.holdfast.lock.spi.Check;
 import java.time.Duration;
 import java.util.Optional;
@@ -69,16 +71,16 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
                 : LeaseOptions.defaults().withMinimumHold(atLeast);
         String name = prefix == null ? configuration.getName() : prefix + configuration.getName();
         AdaptedLock lock = new AdaptedLock(holdfast, name, prefix != null, options);
-        return LimitedLease.acquire(lock, configuration.getLockAtMostFor(), AdaptedLock::tryAcquire)
+        return lock.acquireFor(configuration.getLockAtMostFor(), AdaptedLock::tryAcquire)
                 .map(lease -> new Held(configuration, lease));
     }
 
     private static final class Held extends AbstractSimpleLock {
 
-        private final LimitedLease lease;
+        private final Lease lease;
         private final long leastUntil;
 
-        Held(LockConfiguration configuration, LimitedLease lease) {
+        Held(LockConfiguration configuration, Lease lease) {
             super(configuration);
             this.lease = lease;
             leastUntil = System.nanoTime() + configuration.getLockAtLeastFor().toNanos();
@@ -86,12 +88,12 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
 
         @Override
         protected void doUnlock() {
-            lease.releaseAfter(Duration.ofNanos(Math.max(0, leastUntil - System.nanoTime())));
+            ((EngineLease) lease).releaseAfter(Duration.ofNanos(Math.max(0, leastUntil - System.nanoTime())));
         }
 
         @Override
         protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
-            return lease.extend(extended.getLockAtMostFor())
+            return AdaptedLock.setTtl(lease, extended.getLockAtMostFor())
                     ? Optional.of(new Held(extended, lease))
                     : Optional.empty();
         }

@@ -121,7 +121,8 @@ public final class HoldfastLockRegistry
      */
     @Override
     public void renewLock(Object lockKey) {
-        renewLock(lockKey, longer(held(name(lockKey)).timeToLive, options.duration()));
+        Duration named = held(name(lockKey)).timeToLive;
+        renewLock(lockKey, named != null && named.compareTo(options.duration()) > 0 ? named : options.duration());
     }
 
     /**
@@ -134,10 +135,6 @@ public final class HoldfastLockRegistry
     public void renewLock(Object lockKey, Duration timeToLive) {
         if (!held(name(lockKey)).restart(timeToLive))
             throw new IllegalStateException("the lock '" + name(lockKey) + "' cannot be renewed: it has expired");
-    }
-
-    private static Duration longer(Duration one, Duration other) {
-        return one.compareTo(other) > 0 ? one : other;
     }
 
     private static Duration atMost(Duration time) {
@@ -155,32 +152,29 @@ public final class HoldfastLockRegistry
     private static final class ThreadHold {
 
         private final Lease lease;
-        private final @Nullable LimitedLease limit;
-        private final Duration timeToLive;
+
+        /** Null for a lock that the watchdog renews. */
+        private final @Nullable Duration timeToLive;
+
         private int entries = 1;
 
-        ThreadHold(Lease lease, @Nullable LimitedLease limit, Duration timeToLive) {
+        ThreadHold(Lease lease, @Nullable Duration timeToLive) {
             this.lease = lease;
-            this.limit = limit;
             this.timeToLive = timeToLive;
         }
 
         boolean isHeld() {
-            return limit == null ? !EngineLease.hasEnded(lease) : limit.isHeld();
+            return !EngineLease.hasEnded(lease);
         }
 
         /** Returns false if the lock has expired. A lock without a TTL stays with the watchdog. */
         boolean restart(Duration ttl) {
-            return limit == null ? isHeld() : limit.extend(atMost(ttl));
+            return timeToLive == null ? isHeld() : AdaptedLock.setTtl(lease, ttl);
         }
 
         /** As {@link #restart}, but the outer call keeps the time that it has left. */
         boolean reenter(Duration ttl) {
-            return (limit != null && limit.remaining().compareTo(ttl) >= 0) ? isHeld() : restart(ttl);
-        }
-
-        ReleaseOutcome release() {
-            return limit == null ? lease.release() : limit.release();
+            return lease.remaining().compareTo(ttl) >= 0 || restart(ttl);
         }
     }
 
@@ -224,7 +218,7 @@ public final class HoldfastLockRegistry
                     lock -> wait.isZero() || wait.isNegative() ? lock.tryAcquire() : lock.tryAcquire(atMost(wait)));
         }
 
-        private <X extends Exception> boolean enter(@Nullable Duration timeToLive, LimitedLease.Acquiring<X> acquiring)
+        private <X extends Exception> boolean enter(@Nullable Duration timeToLive, AdaptedLock.Acquiring<X> acquiring)
                 throws X {
             HoldTable<String, ThreadHold> own = holds.get();
             ThreadHold outer = own == null ? null : own.get(name);
@@ -245,16 +239,10 @@ public final class HoldfastLockRegistry
         }
 
         private <X extends Exception> @Nullable ThreadHold acquire(
-                @Nullable Duration timeToLive, LimitedLease.Acquiring<X> acquiring) throws X {
+                @Nullable Duration timeToLive, AdaptedLock.Acquiring<X> acquiring) throws X {
             AdaptedLock lock = new AdaptedLock(holdfast, name, plain, options);
-            if (timeToLive == null)
-                return acquiring
-                        .from(lock)
-                        .map(lease -> new ThreadHold(lease, null, Duration.ZERO))
-                        .orElse(null);
-            return LimitedLease.acquire(lock, atMost(timeToLive), acquiring)
-                    .map(limit -> new ThreadHold(limit.lease(), limit, timeToLive))
-                    .orElse(null);
+            Optional<Lease> lease = timeToLive == null ? acquiring.from(lock) : lock.acquireFor(timeToLive, acquiring);
+            return lease.map(held -> new ThreadHold(held, timeToLive)).orElse(null);
         }
 
         @Override
@@ -269,7 +257,7 @@ public final class HoldfastLockRegistry
                 own.remove(name);
                 if (own.isEmpty()) holds.remove();
             }
-            ReleaseOutcome outcome = hold.release();
+            ReleaseOutcome outcome = hold.lease.release();
             if (outcome == ReleaseOutcome.EXPIRED || outcome == ReleaseOutcome.LOST)
                 throw new ConcurrentModificationException("the lock '" + name
                         + "' had expired before its unlock(): somebody else may have changed what it protects");

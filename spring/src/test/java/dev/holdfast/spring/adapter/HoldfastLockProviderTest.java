@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.holdfast.Holdfast;
-import dev.holdfast.redis.testing.Invariant;
 import dev.holdfast.redis.testing.RedisServer;
 import java.time.Duration;
 import java.util.Optional;
@@ -86,9 +85,9 @@ class HoldfastLockProviderTest {
 
     @Test
     void anExtendedLockOutlivesItsFirstEnd() {
-        SimpleLock first = lock("job", Duration.ofSeconds(5), Duration.ZERO).orElseThrow();
+        SimpleLock first = lock("job", Duration.ofSeconds(30), Duration.ZERO).orElseThrow();
         SimpleLock extended = first.extend(LONG, Duration.ZERO).orElseThrow();
-        Invariant.holdsFor(Duration.ofSeconds(6), "locked", () -> ttl(KEY).toMillis() > 0);
+        assertThat(ttl(KEY)).isBetween(LONG.minusMinutes(1), LONG);
         assertThatThrownBy(first::unlock).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> first.extend(LONG, Duration.ZERO)).isInstanceOf(IllegalStateException.class);
         extended.unlock();
@@ -166,6 +165,29 @@ class HoldfastLockProviderTest {
         assertThat(new HoldfastLockProvider(holdfast, "shop").lock(job)).isPresent();
         assertThat(ttl(KEY)).isBetween(Duration.ofMinutes(239), Duration.ofHours(4));
         assertThat(ttl("job-lock:shop:job")).isBetween(Duration.ofMinutes(239), Duration.ofHours(4));
+    }
+
+    @Test
+    void aTtlMayBeLongerThanTheLongestLease() {
+        SimpleLock held = lock("job", Duration.ofDays(7), Duration.ZERO).orElseThrow();
+        assertThat(ttl(KEY)).isBetween(Duration.ofDays(6), Duration.ofDays(7));
+        assertThat(isLocked("job")).isTrue();
+        assertThat(ttl(KEY)).isBetween(Duration.ofDays(6), Duration.ofDays(7));
+        held.unlock();
+        assertThat(isLocked("job")).isFalse();
+    }
+
+    @Test
+    void aShortenedLockCanBeExtendedAndUnlocked() {
+        SimpleLock shortened = lock("job")
+                .orElseThrow()
+                .extend(Duration.ofMinutes(1), Duration.ZERO)
+                .orElseThrow();
+        assertThat(ttl(KEY)).isLessThanOrEqualTo(Duration.ofMinutes(1));
+        SimpleLock extended = shortened.extend(LONG, Duration.ZERO).orElseThrow();
+        assertThat(ttl(KEY)).isGreaterThan(Duration.ofMinutes(1));
+        extended.unlock();
+        assertThat(isLocked("job")).isFalse();
     }
 
     @Test
