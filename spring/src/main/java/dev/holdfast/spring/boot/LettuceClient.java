@@ -68,7 +68,6 @@ final class LettuceClient {
                 .ifPresent(application -> own.addressResolverGroup(application.addressResolverGroup())
                         .commandLatencyRecorder(application.commandLatencyRecorder())
                         .nettyCustomizer(application.nettyCustomizer())
-                        .reconnectDelay(application::reconnectDelay)
                         .socketAddressResolver(application.socketAddressResolver())
                         .tracing(application.tracing()));
         return own.build();
