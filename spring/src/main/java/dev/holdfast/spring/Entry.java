@@ -139,6 +139,7 @@ final class Entry {
             leave();
             return result;
         }
+        holds.values().forEach(SharedLease::detachFromThread);
         CompletableFuture<@Nullable Object> copy = new CompletableFuture<>();
         work.whenComplete((value, failure) -> {
             leaveAsync();

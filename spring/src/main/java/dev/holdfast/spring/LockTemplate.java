@@ -61,8 +61,7 @@ public class LockTemplate {
 
     /**
      * As {@link #run}, for work that returns a result, throws checked exceptions or needs the {@linkplain
-     * LockLease#fencingToken() fencing token}. A {@link java.util.concurrent.CompletionStage} keeps the lock until it
-     * completes, as with {@link Locked}. A reactive result is not guarded: its work begins after the release.
+     * LockLease#fencingToken() fencing token}.
      *
      * @param <T> the type of the result
      * @param <X> the exception that the work may throw
@@ -166,22 +165,18 @@ public class LockTemplate {
                 false);
     }
 
-    @SuppressWarnings({"unchecked", "NullAway"}) // Returns the result, or a copy of the same class.
     private static <T extends @Nullable Object, X extends Exception> T within(Entry entry, Task<T, X> work) throws X {
         Subject subject = entry.demand().subjects().get(0);
-        T result;
         try {
             OpenTransaction.watch(entry);
             Map<HeldLeases.Key, SharedLease> outer = HeldLeases.enter(entry);
             try {
-                result = work.run(entry.holds().values().iterator().next().lock(subject));
+                return work.run(entry.holds().values().iterator().next().lock(subject));
             } finally {
                 HeldLeases.leave(outer);
             }
-        } catch (Throwable e) {
+        } finally {
             entry.leave();
-            throw e;
         }
-        return (T) entry.leaveAfter(result, Object.class);
     }
 }

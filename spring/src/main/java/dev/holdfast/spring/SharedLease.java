@@ -9,6 +9,7 @@ import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.EngineLease;
 import java.lang.System.Logger.Level;
 import java.lang.ref.WeakReference;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -53,6 +54,11 @@ final class SharedLease {
     /** Joins a nested call. False if the lease was lost or released: the call then has to acquire one of its own. */
     boolean enter(Subject subject) {
         return !EngineLease.hasEnded(part(subject)) && calls.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
+    }
+
+    void detachFromThread() {
+        List<? extends Lease> parts = lease instanceof MultiLease several ? several.leases() : List.of(lease);
+        for (Lease part : parts) if (part instanceof EngineLease own) own.detachFromThread();
     }
 
     /** Blocks for the release, if this was the last call. */

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.reactivestreams.Subscription;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.transaction.reactive.TransactionContextManager;
 import reactor.core.Disposable;
 import reactor.core.publisher.BaseSubscriber;
 import reactor.core.publisher.Flux;
@@ -45,12 +46,6 @@ class CallerGivesUpTest {
 
     static class Orders {
 
-        private final LockTemplate locks;
-
-        Orders(LockTemplate locks) {
-            this.locks = locks;
-        }
-
         @Locked("a")
         public CompletableFuture<String> locked(CompletableFuture<String> work) {
             return work;
@@ -69,10 +64,6 @@ class CallerGivesUpTest {
         @RunOnce(value = "a", atLeast = "1ms")
         public CompletableFuture<String> once(CompletableFuture<String> work) {
             return work;
-        }
-
-        public CompletableFuture<String> template(CompletableFuture<String> work) {
-            return locks.call("a", lease -> work);
         }
 
         @Locked("a")
@@ -99,7 +90,6 @@ class CallerGivesUpTest {
                 Named.of("@Locked", Orders::locked),
                 Named.of("@Permits", Orders::permit),
                 Named.of("@RunOnce", Orders::once),
-                Named.of("LockTemplate", Orders::template),
                 Named.of("CompletionStage", (orders, work) -> orders.stage(work).toCompletableFuture()),
                 Named.of(
                         "minimal stage",
@@ -171,6 +161,18 @@ class CallerGivesUpTest {
         work.completeExceptionally(new IllegalStateException("no stock"));
         assertThat(result).failsWithin(LIMIT).withThrowableThat().havingCause().withMessage("no stock");
         Awaitility.await().until(this::isFree);
+    }
+
+    @Test
+    void aCancellationThatRollsBackTheCallersTransactionReachesTheWork() {
+        Sinks.Many<String> steps = Sinks.many().multicast().directBestEffort();
+        Disposable subscription = orders.flux(steps.asFlux())
+                .contextWrite(TransactionContextManager.getOrCreateContext())
+                .contextWrite(TransactionContextManager.getOrCreateContextHolder())
+                .subscribe();
+        Awaitility.await().until(() -> steps.currentSubscriberCount() == 1);
+        subscription.dispose();
+        Awaitility.await().until(() -> steps.currentSubscriberCount() == 0 && isFree());
     }
 
     @Test

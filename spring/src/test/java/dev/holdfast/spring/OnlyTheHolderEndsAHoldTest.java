@@ -86,6 +86,25 @@ class OnlyTheHolderEndsAHoldTest {
         public Mono<String> ship(CompletableFuture<String> work) {
             return Mono.fromFuture(work, true);
         }
+
+        @Locked("a")
+        public CompletableFuture<String> pay(CompletableFuture<String> work) {
+            return work;
+        }
+    }
+
+    @Test
+    void closingTheClientDoesNotReleaseUnderAFutureThatTheClosingThreadStarted() {
+        RedisServer server = RedisServer.shared();
+        try (AnnotationConfigApplicationContext context =
+                Beans.with(() -> Holdfast.connect(server.uri()), Orders.class)) {
+            CompletableFuture<String> work = new CompletableFuture<>();
+            CompletableFuture<String> result = context.getBean(Orders.class).pay(work);
+            context.getBean(Holdfast.class).close();
+            assertThat(server.command("EXISTS", "holdfast:{a}:lock")).isEqualTo("1");
+            work.complete("paid");
+            assertThat(result).succeedsWithin(LONG);
+        }
     }
 
     @Test

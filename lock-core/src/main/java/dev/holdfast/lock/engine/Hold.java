@@ -36,7 +36,7 @@ final class Hold {
     final long startedAt;
     final long fencingToken;
 
-    final Acquirer acquirer;
+    volatile Acquirer acquirer;
     final LockTracer.Trail trail;
 
     /** Set by the first release: the outcome for that release and for every repetition. */

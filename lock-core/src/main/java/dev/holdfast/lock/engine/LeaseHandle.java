@@ -123,6 +123,11 @@ public abstract class LeaseHandle implements Lease, EngineLease {
     }
 
     @Override
+    public void detachFromThread() {
+        hold.acquirer = Acquirer.ASYNCHRONOUS;
+    }
+
+    @Override
     public boolean hasEnded() {
         return !hold.isHeld() || hold.storeLease.deadline().isOver(client().time.nanos());
     }

@@ -23,6 +23,9 @@ public interface EngineLease {
      */
     void expireAfter(Duration ttl);
 
+    /** The work goes on on other threads. From now on the lease counts as acquired asynchronously: {@code close()} keeps it. */
+    void detachFromThread();
+
     /**
      * The SHA-1 of the owner id, in lower-case hexadecimal digits. Present for
      * leases that may be retained: they use the numbers of several grants, so that the store's last number is not always that
