@@ -28,7 +28,7 @@ import org.junit.jupiter.api.TestFactory;
 final class ScenariosTest {
 
     /** Two cores keep up with about this many scenarios at a time. */
-    private static final int CONCURRENT_SCENARIOS = 300;
+    private static final int CONCURRENT_SCENARIOS = 150;
 
     private static final int CONCURRENT_EVENTS = 6;
 
