@@ -4,14 +4,12 @@ import dev.holdfast.counter.memory.InMemoryCounterStore;
 import dev.holdfast.counter.redis.RedisCounterStore;
 import dev.holdfast.counter.spi.CounterStore;
 import dev.holdfast.lock.ConnectionStatus;
-import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.meeting.MeetingStore;
 import dev.holdfast.lock.memory.InMemoryLeaseStore;
 import dev.holdfast.lock.memory.InMemoryMeetingStore;
 import dev.holdfast.lock.redis.RedisLeaseStore;
 import dev.holdfast.lock.redis.RedisMeetingStore;
 import dev.holdfast.lock.spi.LeaseStore;
-import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.RedisTransport;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -31,8 +29,7 @@ record Stores(
 
     static Stores over(RedisTransport transport) {
         return new Stores(
-                RedisLeaseStore.over(
-                        OnDemandSubscription.over(transport, TimeSource.system(), CallbackExecutors.DEFAULT)),
+                RedisLeaseStore.over(transport),
                 RedisCounterStore.over(transport),
                 RedisMeetingStore.over(transport),
                 Optional.of(transport),

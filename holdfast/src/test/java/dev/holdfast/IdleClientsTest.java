@@ -90,9 +90,8 @@ class IdleClientsTest {
         List<RedisServer> servers = new ArrayList<>(List.of(single, counting));
         Stream.of(cluster.servers(), group.servers(), group.sentinels()).forEach(servers::addAll);
         awaitSilence(servers);
-        Awaitility.await()
-                .atMost(MINUTE)
-                .untilAsserted(() -> assertThat(connections(counting)).hasSize(1));
+        // A client that has taken no lock yet stays subscribed, so its first lock needs no new connection.
+        assertThat(connections(counting)).hasSize(2);
 
         // A client with a block of ids is not idle: a clone of its process has to notice that it is one.
         Awaitility.await()
@@ -109,7 +108,7 @@ class IdleClientsTest {
             next.join().close();
         }
 
-        // The subscription is back, and with it the watch for evictions: no renewal is due for an hour.
+        // Only the watch for evictions can find this loss: no renewal is due for an hour.
         LockLease lease = unused.get(0)
                 .lock("b", LeaseOptions.defaults().withDuration(Duration.ofHours(3)))
                 .acquire();

@@ -55,14 +55,6 @@ public final class Blocking {
     }
 
     /**
-     * Wakes a thread that waits here, because its stage is probably about to complete. Waking takes longer than processing a
-     * reply, so the two overlap. A thread that finds its stage incomplete parks again.
-     */
-    public static void wakeEarly(Thread thread) {
-        if (isWaiting(thread)) LockSupport.unpark(thread);
-    }
-
-    /**
      * A thread that runs only when a scheduler lets it, so that a test can repeat the order in which threads went on.
      */
     public interface ScheduledThread {

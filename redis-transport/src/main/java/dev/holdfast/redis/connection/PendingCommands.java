@@ -2,7 +2,6 @@ package dev.holdfast.redis.connection;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
-import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.internal.ErrorReply;
@@ -98,11 +97,6 @@ public final class PendingCommands {
         pending.add(command);
         if (!timerRunning.get() && timerRunning.compareAndSet(false, true)) scheduleTimer();
         return command;
-    }
-
-    /** Whether no command is in flight. */
-    public boolean isIdle() {
-        return pending.isEmpty();
     }
 
     /** Whether replies are overdue and none arrives. Only untimed commands are to be sent then. */
@@ -216,9 +210,6 @@ public final class PendingCommands {
         private final Consumer<RuntimeException> onFailure;
         private final Thread caller = Thread.currentThread();
 
-        /** Whether no other command was in flight when this one began. */
-        private final boolean alone = isIdle();
-
         private final long startedNanos = time.nanos();
         private volatile int state = NEW;
 
@@ -256,8 +247,6 @@ public final class PendingCommands {
         public boolean received(List<String> parts, @Nullable String error) {
             silence.ended();
             Reply first = own;
-            // Not under load, when the caller would take a processor from the threads that have work.
-            if (first == null && alone) Blocking.wakeEarly(caller);
             if (ping == null) {
                 settle(parts, error);
             } else if (first == null) {

@@ -66,10 +66,9 @@ final class LettuceConnection implements CommandConnection {
     private CompletionStage<List<String>> send(List<String> parts, @Nullable String ping, boolean untimed) {
         if (closed.get() || !connection.isOpen() || (!untimed && pendingCommands.isSilent()))
             return pendingCommands.notSent(this, closed.get());
-        EventExecutor loop = eventLoop;
-        if (loop != null && pendingCommands.isIdle()) EventLoop.wakeEarly(loop);
         LettuceCommand command = new LettuceCommand(parts, ping, untimed, pendingCommands);
-        if (loop == null) command.pending().outcome().thenRun(() -> eventLoop = ThreadExecutorMap.currentExecutor());
+        if (eventLoop == null)
+            command.pending().outcome().thenRun(() -> eventLoop = ThreadExecutorMap.currentExecutor());
         try {
             command.writeTo(connection);
         } catch (RuntimeException e) {
