@@ -61,7 +61,7 @@ final class ServerCheck {
                     address + " denies INFO to this user: eviction and persistence were not checked",
                     "ACL SETUSER " + Objects.requireNonNullElse(name(), "NAME") + " +info"));
         } else {
-            version(info);
+            findings.add(version(info));
             role(info);
             eviction(info);
             // A quorum member needs no persistence.
@@ -127,14 +127,14 @@ final class ServerCheck {
         }
     }
 
-    private void version(ServerInfo info) {
+    /** Before 6.2.7 a primary runs scripts despite {@code min-replicas-to-write}. */
+    static Finding version(ServerInfo info) {
         String valkey = info.get("valkey_version");
         String version = valkey.isEmpty() ? info.get("redis_version") : valkey;
         String text = (valkey.isEmpty() ? "Redis " : "Valkey ") + version;
-        findings.add(
-                new ServerTraits(version, false, false).isOlderThan(6, 2)
-                        ? Finding.problem("version", text + " is too old", "Holdfast needs Redis 6.2 or Valkey 7.2.")
-                        : Finding.ok("version", text));
+        return new ServerTraits(version, false, false).isOlderThan(6, 2) || version.matches("6\\.2\\.[0-6]")
+                ? Finding.problem("version", text + " is too old", "Holdfast needs Redis 6.2.7 or Valkey 7.2.")
+                : Finding.ok("version", text);
     }
 
     private void role(ServerInfo info) {
