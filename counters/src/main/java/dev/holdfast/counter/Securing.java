@@ -1,8 +1,9 @@
 package dev.holdfast.counter;
 
+import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.Durability;
 import dev.holdfast.lock.DurabilityException;
-import java.util.concurrent.CompletableFuture;
+import dev.holdfast.lock.spi.Copies;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -17,14 +18,19 @@ record Securing(String name, Durability wanted, CounterEngine engine) {
         return new Securing(name, wanted, engine);
     }
 
-    /** Completes when all changes until now have their copies. */
+    /** Completes when all changes until now have their copies. They are made, so every failure is a {@link DurabilityException}. */
     CompletionStage<Void> copied() {
         return engine.steps
                 .repeatable(
                         "counter \"" + name + '"', () -> engine.store.secure(name, wanted.copies(), wanted.timeout()))
-                .thenCompose(reached -> reached.suffice(wanted.copies())
-                        ? CompletableFuture.completedFuture(null)
-                        : CompletableFuture.failedFuture(DurabilityException.ofChange(name, wanted, reached)));
+                .exceptionally(failure -> {
+                    DurabilityException unconfirmed = DurabilityException.ofChange(name, wanted, new Copies(0, false));
+                    unconfirmed.addSuppressed(Steps.cause(failure));
+                    throw unconfirmed;
+                })
+                .thenAccept(reached -> {
+                    if (!reached.suffice(wanted.copies())) throw DurabilityException.ofChange(name, wanted, reached);
+                });
     }
 
     /** The result of a change, once it has its copies. */

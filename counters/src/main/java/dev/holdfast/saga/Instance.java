@@ -1,7 +1,9 @@
 package dev.holdfast.saga;
 
+import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LockLease;
+import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.saga.Entry.Begun;
 import dev.holdfast.saga.Entry.State;
 import dev.holdfast.saga.Saga.Step;
@@ -46,8 +48,12 @@ final class Instance<C> {
             boolean forward = taken.state() == State.RUNNING;
             // From here on, writes of an earlier runner that is still alive fail.
             write(forward ? next(taken) : taken);
-            if (forward) forward();
-            else backward();
+            try {
+                if (forward) forward();
+                else backward();
+            } catch (BackendUnavailableException e) {
+                throw new OutcomeUnknownException("instance '" + id + "' has run a step: " + e.getMessage(), e);
+            }
         }
         return outcome();
     }

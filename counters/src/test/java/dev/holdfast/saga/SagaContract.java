@@ -15,6 +15,7 @@ import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
+import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.testing.TestSeed;
@@ -218,10 +219,12 @@ abstract class SagaContract {
         runner(Trouble.NONE).resumeAll();
         forget();
         DyingProcess dying = new DyingProcess(values, write, written);
+        int callsBefore = town.calls.size();
         try {
             runner(town.saga(name, trouble), dying.store()).run(ID, "in");
-        } catch (BackendUnavailableException expected) {
+        } catch (BackendUnavailableException | OutcomeUnknownException expected) {
             assertThat(dying.isDead()).isTrue();
+            if (town.calls.size() > callsBefore) assertThat(expected).isInstanceOf(OutcomeUnknownException.class);
             return true;
         }
         return dying.isDead();

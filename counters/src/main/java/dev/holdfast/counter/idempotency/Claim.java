@@ -120,14 +120,17 @@ final class Claim {
      */
     CompletionStage<Optional<ClaimResult.Replay>> complete(@Nullable String result) {
         renewal.end();
-        return send(result).whenComplete((others, failure) -> {
-            if (failure == null)
-                inFlight.completed(others.isPresent() ? others.get().result() : result);
-            else if (mayRecover(failure)) {
-                inFlight.known(result);
-                completeLater(result);
-            } else inFlight.released();
-        });
+        return send(result)
+                .whenComplete((others, failure) -> {
+                    if (failure == null)
+                        inFlight.completed(others.isPresent() ? others.get().result() : result);
+                    else if (mayRecover(failure)) {
+                        inFlight.known(result);
+                        completeLater(result);
+                    } else inFlight.released();
+                })
+                .exceptionallyCompose(failure ->
+                        CompletableFuture.failedFuture(Failures.after("the work of \"" + key + "\" is done", failure)));
     }
 
     private boolean mayRecover(Throwable failure) {

@@ -12,6 +12,7 @@ import dev.holdfast.counter.spi.RegionStore.Reply;
 import dev.holdfast.counter.spi.RegionStore.State;
 import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.spi.Check;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -276,7 +277,10 @@ public final class RegionalCounter {
             throw new IllegalArgumentException("other must be the " + this + " in another region: " + other);
         return other.reading()
                 .thenCompose(there -> merging(other.all(there)))
-                .thenCompose(here -> other.merging(all(here)).thenApply(told -> count(here)));
+                .thenCompose(here -> other.merging(all(here))
+                        .thenApply(told -> count(here))
+                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                                Failures.after(this + " has merged the other region", failure))));
     }
 
     /**

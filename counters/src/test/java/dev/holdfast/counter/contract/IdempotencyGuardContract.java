@@ -468,7 +468,7 @@ public abstract class IdempotencyGuardContract extends NounContract {
                 closing(fixture.client(store).patience(Duration.ofMillis(100)).build());
         IdempotencyGuard<String> guard = IdempotencyGuard.on(client, Codec.text(), OPTIONS);
         CompletionStage<String> first = guard.onceAsync(name, () -> CompletableFuture.completedFuture(work()));
-        assertThatThrownBy(() -> join(first)).hasCauseInstanceOf(BackendUnavailableException.class);
+        assertThatThrownBy(() -> join(first)).hasCauseInstanceOf(OutcomeUnknownException.class);
         assertThat(join(guard.onceAsync(name, () -> CompletableFuture.completedFuture(work()))))
                 .isEqualTo("result 1");
         away.set(false);

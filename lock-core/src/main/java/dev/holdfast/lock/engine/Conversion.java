@@ -179,7 +179,7 @@ final class Conversion {
         AskedAt sent = AskedAt.now(client.time);
         client.awaitCopies(name(), nextOwner, lease, wanted).whenComplete((done, failure) -> {
             if (failure == null) granted(grant, sent.plus(lease));
-            else loseHold(Futures.cause(failure));
+            else loseHold(Failures.after("the lease of '" + name() + "' was upgraded", failure));
         });
     }
 

@@ -28,6 +28,18 @@ public final class Failures {
         return new OutcomeUnknownException(what + ": outcome unknown: " + reason, cause);
     }
 
+    /**
+     * The failure of an operation whose earlier step has taken effect: it must not say "certainly not executed".
+     *
+     * @param done describes the earlier step
+     */
+    public static Throwable after(String done, Throwable failure) {
+        Throwable cause = Futures.cause(failure);
+        return cause instanceof BackendUnavailableException
+                ? new OutcomeUnknownException(done + ", but a later request failed: " + cause.getMessage(), cause)
+                : cause;
+    }
+
     /** The failure of a request that certainly had no effect, after a client's patience. */
     public static BackendUnavailableException notDoneWithin(
             Duration patience, String what, String reason, @Nullable Throwable cause) {

@@ -8,6 +8,7 @@ import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.MultiLease;
+import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.testing.FaultyStore.Fault;
 import dev.holdfast.lock.testing.FaultyStore.Verb;
 import java.time.Duration;
@@ -166,6 +167,16 @@ public abstract class DurabilityContract extends PermitContract {
         LockLease writing =
                 await(peer().readWriteLock(name, renewed()).writeLock().acquireAsync());
         assertThat(writing.isHeld()).isTrue();
+    }
+
+    @Test
+    void anUpgradeThatCannotWaitForReplicasDoesNotSayThatNothingHappened() {
+        Peer peer = peer();
+        LockLease reading = await(peer.readWriteLock(name, durable()).readLock().acquireAsync());
+        peer.wire().fault(Verb.SECURE, Fault.FORBIDDEN);
+        assertThat(notGranted(peer.readWriteLock(name, durable()).tryUpgradeAsync(reading)))
+                .isInstanceOf(OutcomeUnknownException.class);
+        assertThat(reading.isHeld()).isFalse();
     }
 
     @Test
