@@ -4,7 +4,8 @@ import dev.holdfast.counter.spi.Bounds;
 import dev.holdfast.counter.spi.CounterStore;
 import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.internal.Blocking;
-import dev.holdfast.lock.internal.DaemonThreads;
+import dev.holdfast.lock.internal.BoundedExecutor;
+import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
@@ -14,10 +15,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -37,32 +34,16 @@ public final class Counters implements AutoCloseable {
     /** The buffered counters that are open. */
     private final Set<WriteBehind> buffers = ConcurrentHashMap.newKeySet();
 
-    private final @Nullable ExecutorService ownThreads;
     private final Subscription timer;
     private volatile boolean closed;
 
     private Counters(Builder settings) {
-        ownThreads = settings.callbacks == null ? callbackThreads() : null;
-        Executor callbacks = ownThreads == null ? settings.callbacks : ownThreads;
+        // Fewer threads than for locks: one reply may settle calls on a hundred counters.
+        Executor callbacks = settings.callbacks != null
+                ? settings.callbacks
+                : new BoundedExecutor(Math.max(2, Runtime.getRuntime().availableProcessors()));
         engine = new CounterEngine(settings, callbacks);
-        timer = settings.time.keep();
-    }
-
-    /**
-     * A few daemon threads that end when idle. Not the pool that locks use, which has a thread for each task at a time: one
-     * answer of the store may settle calls on a hundred counters.
-     */
-    private static ExecutorService callbackThreads() {
-        int threads = Math.max(2, Runtime.getRuntime().availableProcessors());
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                threads,
-                threads,
-                5,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                task -> DaemonThreads.create("holdfast-counters", task));
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
+        timer = CallbackExecutors.keep(settings.time);
     }
 
     /**
@@ -233,7 +214,6 @@ public final class Counters implements AutoCloseable {
                 second == null ? engine.close() : CompletableFuture.allOf(engine.close(), second.close()));
         engine.steps.close();
         engine.listener.flush();
-        if (ownThreads != null) ownThreads.shutdown();
         timer.close();
     }
 

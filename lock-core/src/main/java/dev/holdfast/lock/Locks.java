@@ -254,7 +254,8 @@ public final class Locks implements AutoCloseable {
 
         /**
          * Sets the executor for callbacks: dependent stages, reports of lost leases, and some calls of the listener.
-         * Default: daemon threads of the library, created on demand.
+         * Default: daemon threads of the library. They run 64 dependent stages at a time, and ten more per second while all
+         * of those block.
          *
          * <p>Do not use an executor that may run a task on the submitting thread, such as a direct one or one with a
          * caller-runs policy: application code would then run on the client's timer thread and delay renewals.

@@ -7,6 +7,7 @@ import dev.holdfast.lock.LockTracer;
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.internal.AsyncLog;
+import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.TimeSource;
 import java.lang.System.Logger.Level;
@@ -329,7 +330,7 @@ final class Hold {
             CompletableFuture<LossCause> future = known == null ? new CompletableFuture<>() : known;
             LossCause why = cause;
             if (known == null && why != null)
-                actions.add(() -> resource.client().callback(() -> future.complete(why)));
+                actions.add(() -> resource.client().lossNotifications.add(() -> future.complete(why)));
             lossFuture = future;
             return future.minimalCompletionStage();
         });
@@ -347,7 +348,7 @@ final class Hold {
         if (!held || releaseRequested) return;
         releaseRequested = true;
         CompletableFuture<String> toTell = whenReleaseRequested();
-        actions.add(() -> client.callback(() -> toTell.complete(by)));
+        actions.add(() -> CallbackExecutors.run(client.callbacks, () -> toTell.complete(by)));
         actions.add(() -> client.tellLater(listener -> listener.askedToYield(resource.subject(), by)));
     }
 }

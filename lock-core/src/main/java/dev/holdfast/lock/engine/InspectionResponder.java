@@ -2,6 +2,7 @@ package dev.holdfast.lock.engine;
 
 import dev.holdfast.lock.Occupancy;
 import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.introspect.ClientReport;
 import dev.holdfast.lock.introspect.ClientReport.Caller;
 import dev.holdfast.lock.introspect.ClientReport.HoldReport;
@@ -69,7 +70,7 @@ final class InspectionResponder implements LocalClient, Occupancy {
 
     @Override
     public void callback(Runnable task) {
-        client.callback(task);
+        CallbackExecutors.run(client.callbacks, task);
     }
 
     @Override

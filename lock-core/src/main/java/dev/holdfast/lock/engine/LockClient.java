@@ -12,6 +12,7 @@ import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.AskedAt;
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Blocking;
+import dev.holdfast.lock.internal.BoundedExecutor;
 import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.Deadline;
 import dev.holdfast.lock.internal.EventQueue;
@@ -105,7 +106,11 @@ public final class LockClient implements GrantListener, LeaseHolder {
     public final Occupancy occupancy;
 
     private final String id;
-    private final Executor callbacks;
+    final Executor callbacks;
+
+    /** For the results of asynchronous calls. Losses, release requests and inspections do not wait behind them. */
+    private final Executor completions;
+
     private final @Nullable Listeners<LockListener> listeners;
     private final @Nullable LockTracer tracer;
     private final LongSupplier random;
@@ -177,6 +182,7 @@ public final class LockClient implements GrantListener, LeaseHolder {
         this.patience = patience;
         this.tokenMemory = tokenMemory;
         this.callbacks = callbacks;
+        completions = BoundedExecutor.of(callbacks);
         events = new EventQueue("a LockListener or LockTracer", callbacks, LISTENER_THREADS, LISTENER_BACKLOG);
         lossEvents = new EventQueue("a LockListener or LockTracer", callbacks, LISTENER_THREADS, Integer.MAX_VALUE);
         lossNotifications = new EventQueue("whenLost()", callbacks, WHEN_LOST_THREADS, Integer.MAX_VALUE);
@@ -354,12 +360,12 @@ public final class LockClient implements GrantListener, LeaseHolder {
 
     /** Runs application code on the callback executor, where it cannot delay renewals. */
     void callback(Runnable task) {
-        CallbackExecutors.run(callbacks, task);
+        CallbackExecutors.run(completions, task);
     }
 
     /** The same stage for the application's dependents, which run on the callback executor. */
     <T> CompletableFuture<T> onCallbacks(CompletionStage<T> stage) {
-        return Futures.onCallbacks(callbacks, stage, value -> value);
+        return Futures.onCallbacks(completions, stage, value -> value);
     }
 
     // ---- messages of the store

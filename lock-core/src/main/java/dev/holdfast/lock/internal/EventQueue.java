@@ -54,6 +54,11 @@ public final class EventQueue {
         else dropped.incrementAndGet();
     }
 
+    /** Whether events wait for a worker. */
+    boolean hasBacklog() {
+        return pending.get() > maxWorkers;
+    }
+
     /** Waits until the events that were added so far have started, or, with one worker, ended. */
     public void flush(Duration timeout) {
         if (pending.get() == 0) return;

@@ -1,6 +1,7 @@
 package dev.holdfast.lock.meeting;
 
 import dev.holdfast.lock.internal.Blocking;
+import dev.holdfast.lock.internal.BoundedExecutor;
 import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
@@ -57,7 +58,7 @@ final class MeetingClient {
         time = settings.time;
         patience = settings.patience;
         retries = new Retries(time, patience);
-        callbacks = settings.callbacks;
+        callbacks = BoundedExecutor.of(settings.callbacks);
         id = Randomness.clientId(time);
         messages = store.subscribe(id, new MeetingStore.MeetingListener() {
             @Override
