@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The settings that all clients of one {@link Holdfast} share. Opens these clients. */
 record Clients(
-        Duration patience,
+        @Nullable Duration patience,
         Duration tokenMemory,
         @Nullable LockListener lockListener,
         @Nullable LockTracer lockTracer,
@@ -26,8 +26,8 @@ record Clients(
         TimeSource time) {
 
     Locks locks(LeaseStore store) {
-        Locks.Builder builder =
-                Locks.builder(store).patience(patience).tokenMemory(tokenMemory).time(time);
+        Locks.Builder builder = Locks.builder(store).tokenMemory(tokenMemory).time(time);
+        if (patience != null) builder.patience(patience);
         if (lockListener != null) builder.listener(lockListener);
         if (lockTracer != null) builder.tracer(lockTracer);
         if (callbacks != null) builder.callbacks(callbacks);
@@ -37,15 +37,16 @@ record Clients(
 
     LateMeetings meetings(MeetingStore store) {
         return new LateMeetings(store, opened -> {
-            Meetings.Builder builder =
-                    Meetings.builder(opened).patience(patience).time(time);
+            Meetings.Builder builder = Meetings.builder(opened).time(time);
+            if (patience != null) builder.patience(patience);
             if (callbacks != null) builder.callbacks(callbacks);
             return builder.build();
         });
     }
 
     Counters counters(CounterStore store) {
-        Counters.Builder builder = Counters.builder(store).patience(patience).time(time);
+        Counters.Builder builder = Counters.builder(store).time(time);
+        if (patience != null) builder.patience(patience);
         if (counterListener != null) builder.listener(counterListener);
         if (callbacks != null) builder.callbacks(callbacks);
         return builder.build();

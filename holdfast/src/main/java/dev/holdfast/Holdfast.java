@@ -416,7 +416,7 @@ public class Holdfast implements AutoCloseable {
         private final LettuceTransport.@Nullable Builder transport;
 
         private @Nullable RedisTransport existing;
-        private Duration patience = Duration.ofSeconds(2);
+        private @Nullable Duration patience;
         private Duration tokenMemory = Locks.MAX_TOKEN_MEMORY;
         private @Nullable LockListener lockListener;
         private @Nullable LockTracer lockTracer;
@@ -438,7 +438,7 @@ public class Holdfast implements AutoCloseable {
         }
 
         /**
-         * Sets how long to wait for the answer to a command. Default: 2 s. If no answer comes in time, the outcome of
+         * Sets how long to wait for the answer to a command. Default: 3 s. If no answer comes in time, the outcome of
          * the command is unknown.
          *
          * @param commandTimeout from 10 ms to 1 min
@@ -463,7 +463,8 @@ public class Holdfast implements AutoCloseable {
         }
 
         /**
-         * Sets the patience: for how long calls retry while the server does not carry out their requests. Default: 2 s.
+         * Sets the patience: for how long calls retry while the server does not carry out their requests. Default: 10 s,
+         * and longer for callers that are queued for a lock: see {@link Locks.Builder#patience}.
          * See {@link Locks.Builder#patience(Duration)} and {@link Counters.Builder#patience(Duration)}.
          *
          * @param patience longer than zero, at most 365 days

@@ -192,7 +192,7 @@ public final class HoldfastQuorum implements AutoCloseable {
         }
 
         /**
-         * Sets the patience: for how long calls retry while the quorum fails. Default: 2 s. See {@link
+         * Sets the patience: for how long calls retry while the quorum fails. Default: 10 s. See {@link
          * Locks.Builder#patience(Duration)}.
          *
          * @param patience longer than zero, at most 365 days

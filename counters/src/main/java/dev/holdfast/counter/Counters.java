@@ -6,6 +6,7 @@ import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.BoundedExecutor;
 import dev.holdfast.lock.internal.CallbackExecutors;
+import dev.holdfast.lock.internal.Retries;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
@@ -227,7 +228,7 @@ public final class Counters implements AutoCloseable {
 
         final CounterStore store;
         CounterListener listener = new CounterListeners();
-        Duration patience = Duration.ofSeconds(2);
+        Duration patience = Retries.DEFAULT_PATIENCE;
         TimeSource time = TimeSource.system();
         int backlog = 1 << 18;
 
@@ -250,7 +251,7 @@ public final class Counters implements AutoCloseable {
         }
 
         /**
-         * How long a call may wait in this client, both for its turn and for a store that certainly did not do it; 2 s
+         * How long a call may wait in this client, both for its turn and for a store that certainly did not do it; 10 s
          * by default. An exactly-once change whose answer was lost is repeated for as long again.
          *
          * @param patience longer than zero, at most 365 days

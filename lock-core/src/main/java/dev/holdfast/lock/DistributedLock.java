@@ -69,8 +69,8 @@ public interface DistributedLock {
     LockLease acquireUninterruptibly();
 
     /**
-     * Acquires the lock if it is free and nobody waits for it. Blocks for one round trip at most, and not at all if
-     * this client holds the lock already.
+     * Acquires the lock if it is free and nobody waits for it. Blocks for one round trip, unless it has to retry
+     * because the store fails.
      *
      * @return the lease; empty if somebody else holds the lock or waits for it
      */

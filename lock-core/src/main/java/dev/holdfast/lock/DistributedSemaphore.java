@@ -107,7 +107,8 @@ public interface DistributedSemaphore {
     }
 
     /**
-     * Acquires several permits if they are available and nobody waits for any. Blocks for one round trip at most.
+     * Acquires several permits if they are available and nobody waits for any. Blocks for one round trip, unless
+     * it has to retry because the store fails.
      *
      * @param permits from 1 to the size
      * @return the lease; empty if the permits are not available

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>The client keeps no memory for a name that nobody holds or waits for.
+ * <p>The client keeps no memory for a name that nobody holds or waits for, from 30 s after its last release on.
  */
 public final class Locks implements AutoCloseable {
 
@@ -185,7 +185,7 @@ public final class Locks implements AutoCloseable {
         private final LeaseStore store;
         private @Nullable LockListener listener;
         private @Nullable LockTracer tracer;
-        private Duration patience = Duration.ofSeconds(2);
+        private @Nullable Duration patience;
         private Duration tokenMemory = MAX_TOKEN_MEMORY;
         private Executor callbacks = CallbackExecutors.DEFAULT;
         private TimeSource time = TimeSource.system();
@@ -222,7 +222,8 @@ public final class Locks implements AutoCloseable {
 
         /**
          * Sets the patience: for how long an acquisition retries while the store fails, and for how long a release
-         * waits for its answer. Default: 2 s.
+         * waits for its answer. Default: 10 s; and a caller that has been queued waits through an outage until its own
+         * timeout, or without one for a lease. A patience that is set here applies to queued callers too.
          *
          * <p>A shorter wait of the caller ends sooner. A request that has been sent is awaited until the store's own
          * timeout, also beyond the patience.

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *   <li><b>Seeking</b>: the attempt wants a grant. After "busy" the owner is queued in the store, and a message reports the
  *     grant; the attempt also asks again, at least every second, so that a lost message costs no more than that. Far back in
  *     the queue it polls less often: see {@link SlowPolling}. After a failure the attempt retries with a growing pause,
- *     until the client's patience is over.
+ *     until its callers {@linkplain AcquireRequest#givesUp give up}.
  *   <li>{@link Securing}: the store has granted the name, and the replicas that the options require have to confirm the
  *     grant first. If they do not, the attempt seeks again.
  *   <li><b>Ended</b>: the attempt has become a {@link StoreLease}, or was abandoned and its owner is being released.
@@ -75,6 +75,9 @@ final class AcquireAttempt {
      */
     private static final long FIRST_PAUSE = Duration.ofMillis(50).toNanos();
 
+    /** How long a store keeps a queue that nobody polls. A waiter's entry outlasts its lease, so its removal is retried longer. */
+    private static final Duration QUEUE_TTL = Duration.ofMinutes(5);
+
     private static final Backoff RETRIES = new Backoff(Duration.ofMillis(20), Duration.ofMillis(250));
 
     private sealed interface State {}
@@ -98,6 +101,9 @@ final class AcquireAttempt {
 
         /** The shortest time that the store has reported by {@link #isNext}, or zero; the reply may be older than that. */
         private Duration claimAhead = Duration.ZERO;
+
+        /** Set if the attempt is abandoned. Completes when the reply has been handled. */
+        private @Nullable CompletableFuture<Boolean> handled;
     }
 
     OwnerId owner;
@@ -316,6 +322,8 @@ final class AcquireAttempt {
         }
         if (hasEnded()) {
             if (reply != null && mayBeInStore) actions.add(() -> leave(owner, false));
+            CompletableFuture<Boolean> handled = question.handled;
+            if (handled != null) actions.add(() -> handled.complete(true));
         } else if (failure != null) failed(sent, Futures.cause(failure), actions);
         else if (reply instanceof Reply.Granted granted && !question.grantMayBeRevoked)
             answeredGranted(sent, granted, lease, actions);
@@ -373,12 +381,16 @@ final class AcquireAttempt {
         }
         countFailure(sent, why);
         long now = client.time.nanos();
-        if (!Failures.isTransient(why) || now - failingSince().nanos() >= client.patience.toNanos()) {
+        if (!Failures.isTransient(why)) {
             resource.waiting().failAll(why, actions);
             return;
         }
-        for (AcquireRequest request : resource.waiting().due(client.time.nanos()))
-            resource.waiting().dismiss(request, actions, () -> request.result.completeExceptionally(why));
+        long since = failingSince().nanos();
+        if (yieldingLease != null && now - since >= client.patience.toNanos())
+            actions.add(() -> yielded.complete(ReleaseOutcome.UNKNOWN));
+        for (AcquireRequest request : resource.waiting().all())
+            if (request.givesUp(since, answers.wasBusy() || previousLease != null, now))
+                resource.waiting().dismiss(request, actions, () -> request.result.completeExceptionally(why));
         if (hasEnded()) return;
         resource.waiting().setTimeouts();
         client.timers.cancel(timer);
@@ -436,12 +448,6 @@ final class AcquireAttempt {
         long due = client.time.nanos() + pause(claim);
         if (due - timer.due() >= 0) return;
         client.timers.set(timer, due, 0);
-    }
-
-    /** The name, which its holder's client seemed only to retain, is in use. */
-    void inUse(List<Runnable> actions) {
-        for (AcquireRequest request : resource.waiting().all())
-            if (request.awaitsIdle) resource.waiting().dismiss(request, actions, () -> request.result.complete(null));
     }
 
     /** Handles the revocation of a grant that has not been reported here yet. */
@@ -511,6 +517,7 @@ final class AcquireAttempt {
         yieldingLease = null;
         ReleaseOutcome outcome = from.outcome(!lost, answers.failures() > 0);
         actions.add(() -> yielded.complete(outcome));
+        actions.add(() -> client.recentReleases.add(resource.name(), from, from.keptUntil()));
     }
 
     /** Ends the attempt without a hold, and makes sure that the store removes its owner. */
@@ -521,6 +528,7 @@ final class AcquireAttempt {
         if (from != null)
             actions.add(() -> RetryingRelease.releaseAgain(client, resource.name(), from, longestLease, startedAt())
                     .thenAccept(yielded::complete));
+        if (inFlight != null) client.releases.expect(inFlight.handled = new CompletableFuture<>());
         boolean mayArriveLate = inFlight != null || answers.failures() > 0;
         for (OwnerId stale : staleOwners) actions.add(() -> leave(stale, true));
         if (mayBeInStore || mayArriveLate)
@@ -533,9 +541,10 @@ final class AcquireAttempt {
     }
 
     private CompletableFuture<?> leave(OwnerId id, boolean mayArriveLate) {
+        Duration longest = answers.wasBusy() && longestLease.compareTo(QUEUE_TTL) < 0 ? QUEUE_TTL : longestLease;
         return mayArriveLate
-                ? RetryingRelease.leaveAgain(client, resource.name(), id, longestLease)
-                : RetryingRelease.leave(client, resource.name(), id, longestLease);
+                ? RetryingRelease.leaveAgain(client, resource.name(), id, longest)
+                : RetryingRelease.leave(client, resource.name(), id, longest);
     }
 
     /**

@@ -36,6 +36,9 @@ final class AcquireRequest {
     /** How long the caller waits, in nanoseconds: 0 not at all, {@link Long#MAX_VALUE} for ever. */
     long longestWait;
 
+    /** Whether the caller has named a timeout. That also ends the retries in an outage; a call that does not wait has none. */
+    boolean hasOwnTimeout;
+
     /** The thread to interrupt when the hold is lost; null if none. */
     final @Nullable Thread toInterrupt;
 
@@ -48,7 +51,7 @@ final class AcquireRequest {
     /** The resource that the request was submitted to. */
     volatile @Nullable LocalResource resource;
 
-    /** Whether the caller does not want to wait, but waits for a client that may only retain the name. */
+    /** Whether the caller does not want to wait, but waits for a reply that shows whether the name is in use. */
     boolean awaitsIdle;
 
     /** The timeout has passed, but the store has not answered yet. Its next answer settles the request. */
@@ -82,6 +85,7 @@ final class AcquireRequest {
         this.options = options;
         this.startedAt = client.time.nanos();
         this.longestWait = wait == null ? Long.MAX_VALUE : wait.toNanos();
+        this.hasOwnTimeout = wait != null && !wait.isZero();
         this.toInterrupt = interrupted ? thread : null;
         this.acquirer = thread == null ? Acquirer.ASYNCHRONOUS : new Acquirer(thread);
     }
@@ -95,7 +99,7 @@ final class AcquireRequest {
 
     /**
      * Lets a caller that does not want to wait do so until the holder's client has answered, which may only retain the
-     * name. Returns false if it has done so already.
+     * name, or until the store has confirmed a local holder. Returns false if it has done so already.
      */
     boolean awaitIdle(long now, long most) {
         if (awaitsIdle || waits()) return false;
@@ -114,6 +118,25 @@ final class AcquireRequest {
 
     boolean isDue(long now) {
         return overdue || (hasEnd() && end() - now <= 0);
+    }
+
+    /**
+     * Whether the caller gives up in an outage that began at this time.
+     *
+     * @param queued whether the name was busy before
+     */
+    boolean givesUp(long outageBegan, boolean queued, long now) {
+        if (hasOwnTimeout && isDue(now)) return true;
+        long limit = client.patience.toNanos();
+        boolean tries = !waits() || awaitsIdle;
+        if (queued && !tries && !client.isPatienceSet)
+            limit = hasOwnTimeout
+                    ? longestWait
+                    : Math.max(limit, options.duration().toNanos());
+        // A minimum hold excludes only those who come within it: a job that starts later could run twice.
+        if (tries && !options.minimumHold().isZero())
+            limit = Math.min(limit, options.minimumHold().toNanos() / 2);
+        return Math.min(now - outageBegan, now - startedAt) >= limit;
     }
 
     long end() {

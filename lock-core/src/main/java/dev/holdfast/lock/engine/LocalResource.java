@@ -109,7 +109,13 @@ final class LocalResource {
             } else if (request.waits()) {
                 waiting.add(request);
                 waiting.setTimeout(request);
+                if (attempt == null) holder().poll(request.startedAt, actions);
                 actions.add(() -> client.tellLater(listener -> listener.waiting(subject)));
+            } else if (attempt == null && !holder().isRecentlyConfirmed(request.startedAt)) {
+                request.awaitIdle(request.startedAt, StoreLease.POLL_INTERVAL);
+                waiting.add(request);
+                waiting.setTimeout(request);
+                holder().poll(request.startedAt, actions);
             } else if (isBusy()) {
                 actions.add(() -> request.result.complete(null));
             } else {
@@ -233,7 +239,7 @@ final class LocalResource {
     /** The name, which its holder's client seemed only to retain, is in use. */
     void inUse(OwnerId owner) {
         runUnderMutex(actions -> {
-            if (attempt != null && attempt.owner.equals(owner)) attempt.inUse(actions);
+            if (attempt != null && attempt.owner.equals(owner)) waiting.refuseTries(actions);
         });
     }
 
@@ -287,6 +293,16 @@ final class LocalResource {
     /** Whether the store has granted a lease that has not ended. For any thread that does not hold the mutex. */
     boolean hasLeases() {
         return callUnderMutex(actions -> !storeLeases.isEmpty());
+    }
+
+    /** The lease of an exclusive name that is held here. */
+    private StoreLease holder() {
+        return storeLeases.all().iterator().next();
+    }
+
+    /** Whether callers wait for the lease that is held here, and no attempt asks the store for them. */
+    boolean isAwaitedLocally() {
+        return attempt == null && !waiting.isEmpty();
     }
 
     /** Whether an attempt may run beside the leases that exist. */

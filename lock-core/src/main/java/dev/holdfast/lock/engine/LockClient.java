@@ -20,6 +20,7 @@ import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.LeaseHolder;
 import dev.holdfast.lock.internal.Listeners;
 import dev.holdfast.lock.internal.Randomness;
+import dev.holdfast.lock.internal.Retries;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.introspect.ClientQueries;
 import dev.holdfast.lock.spi.GrantListener;
@@ -86,6 +87,7 @@ public final class LockClient implements GrantListener, LeaseHolder {
     final TimerQueue timers;
     final RenewalBatcher renewals;
     final ReleaseQueue releases = new ReleaseQueue(this);
+    final RecentReleases recentReleases = new RecentReleases(this);
     final LossLog lossLog = new LossLog(this);
 
     /** Events for the listener and the tracer, except losses. */
@@ -99,6 +101,7 @@ public final class LockClient implements GrantListener, LeaseHolder {
 
     final Shutdown shutdown;
     final Duration patience;
+    final boolean isPatienceSet;
     final Duration tokenMemory;
     final ClaimLength claims;
     final SharedNames sharedNames;
@@ -145,6 +148,7 @@ public final class LockClient implements GrantListener, LeaseHolder {
     /**
      * The parameters are those of {@code Locks.Builder}.
      *
+     * @param patience null for the default
      * @param application may be empty
      * @param clientId null for a random one
      * @param random draws the numbers that a copy of this process must not share
@@ -154,7 +158,7 @@ public final class LockClient implements GrantListener, LeaseHolder {
             LeaseStore store,
             @Nullable LockListener listener,
             @Nullable LockTracer tracer,
-            Duration patience,
+            @Nullable Duration patience,
             Duration tokenMemory,
             Executor callbacks,
             TimeSource time,
@@ -179,7 +183,8 @@ public final class LockClient implements GrantListener, LeaseHolder {
                 this);
         this.listeners = listener == null ? null : new Listeners<>(LockListener.class, List.of(listener));
         this.tracer = tracer;
-        this.patience = patience;
+        this.patience = patience == null ? Retries.DEFAULT_PATIENCE : patience;
+        isPatienceSet = patience != null;
         this.tokenMemory = tokenMemory;
         this.callbacks = callbacks;
         completions = BoundedExecutor.of(callbacks);
@@ -439,6 +444,8 @@ public final class LockClient implements GrantListener, LeaseHolder {
     public void reconnected() {
         reconnectedAt = time.nanos();
         disown(lease -> lease.deadline().wasSuspended(time, lastHeartbeat));
+        recentReleases.repeat();
+        withPlain(second -> second.recentReleases.repeat());
     }
 
     @Override
@@ -540,6 +547,7 @@ public final class LockClient implements GrantListener, LeaseHolder {
 
     private void stop() {
         subscription.close();
+        recentReleases.takeAll();
         lossLog.flush();
         lossEvents.flush(FLUSH_TIMEOUT);
         timers.disarmIfEmpty();

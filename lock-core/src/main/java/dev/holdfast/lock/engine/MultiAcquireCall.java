@@ -127,6 +127,7 @@ public final class MultiAcquireCall {
     }
 
     private void start() {
+        client.releases.expect(result);
         result.whenComplete((holds, failure) -> {
             if (result.isCancelled()) cancel();
         });
@@ -250,6 +251,7 @@ public final class MultiAcquireCall {
         AcquireRequest request =
                 new AcquireRequest(client, subjects.get(index), Mode.LOCK, options, patience, thread, false);
         request.trail = trails.get(index);
+        request.hasOwnTimeout = wait != null && !wait.isZero();
         return request;
     }
 
@@ -296,8 +298,7 @@ public final class MultiAcquireCall {
 
     private void giveUp() {
         tellRefused(Refusal.BUSY);
-        giveBack();
-        result.complete(Optional.empty());
+        giveBack().thenRun(() -> result.complete(Optional.empty()));
     }
 
     private void fail(Throwable failure) {
@@ -307,9 +308,11 @@ public final class MultiAcquireCall {
         result.completeExceptionally(failure);
     }
 
-    private void giveBack() {
-        held.forEach(Hold::undo);
+    /** Completes when the names are free again, or after the client's patience. */
+    private CompletableFuture<Void> giveBack() {
+        CompletableFuture<?>[] released = held.stream().map(Hold::undo).toArray(CompletableFuture<?>[]::new);
         held.clear();
+        return CompletableFuture.allOf(released);
     }
 
     /** Reports the name that could not be acquired. Successes are reported once all names are held. */

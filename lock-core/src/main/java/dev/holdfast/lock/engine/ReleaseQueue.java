@@ -49,6 +49,9 @@ final class ReleaseQueue {
 
     private final AtomicInteger aloneInFlight = new AtomicInteger();
 
+    /** Operations that may still lead to a release. */
+    private final AtomicInteger expected = new AtomicInteger();
+
     /** Set when the client closes. */
     private volatile @Nullable CompletableFuture<Boolean> drained;
 
@@ -82,7 +85,16 @@ final class ReleaseQueue {
         return true;
     }
 
-    /** Completes when no release is queued or in flight. */
+    /** A release may follow from this operation, so the queue is not drained before it has completed. */
+    void expect(CompletionStage<?> operation) {
+        expected.incrementAndGet();
+        operation.whenComplete((result, failure) -> {
+            expected.decrementAndGet();
+            signalIfDrained();
+        });
+    }
+
+    /** Completes when no release is queued, in flight or expected. */
     CompletableFuture<?> whenDrained() {
         CompletableFuture<Boolean> future = new CompletableFuture<>();
         drained = future;
@@ -95,7 +107,8 @@ final class ReleaseQueue {
         if (future == null) return;
         mutex.lock();
         try {
-            if (aloneInFlight.get() == 0 && !batchInFlight && waiting.isEmpty()) future.complete(true);
+            if (expected.get() == 0 && aloneInFlight.get() == 0 && !batchInFlight && waiting.isEmpty())
+                future.complete(true);
         } finally {
             mutex.unlock();
         }

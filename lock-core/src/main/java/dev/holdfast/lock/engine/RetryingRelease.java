@@ -90,9 +90,11 @@ final class RetryingRelease {
      * over. Goes through the {@link ReleaseQueue}, because other commands are more urgent.
      */
     static void leave(LockClient client, String name, StoreLease over) {
-        Duration lease = StoreLease.longest(over.options);
-        client.releases.add(
-                new RetryingRelease(client, name, over.owner, lease, null, over.keptUntil(), 0, client.time.nanos()));
+        leaveLater(client, name, over.owner, StoreLease.longest(over.options), over.keptUntil());
+    }
+
+    static void leaveLater(LockClient client, String name, OwnerId owner, Duration lease, long keptUntil) {
+        client.releases.add(new RetryingRelease(client, name, owner, lease, null, keptUntil, 0, client.time.nanos()));
     }
 
     /**
@@ -193,6 +195,7 @@ final class RetryingRelease {
                 storeLease == null
                         ? ReleaseOutcome.RELEASED
                         : storeLease.outcome(Boolean.TRUE.equals(wasHolder), repeated || failures > 0));
+        if (storeLease != null) client.recentReleases.add(name, storeLease, keptUntil);
         if (repeats-- > 0) client.timers.at(client.time.nanos() + BETWEEN_REPEATS, this::repeat);
     }
 

@@ -3,6 +3,7 @@ package dev.holdfast.lock.engine;
 import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LossCause;
+import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.internal.AskedAt;
 import dev.holdfast.lock.internal.Deadline;
@@ -65,8 +66,8 @@ final class StoreLease implements Runnable {
     /** Longest time for which a lease is handed over locally, so that other clients get their turn. */
     private static final long LONGEST_TURN = Duration.ofMillis(12).toNanos();
 
-    /** Longest pause after a failed revalidation. The pub/sub connection may be back before the one for commands. */
-    private static final long REVALIDATION_RETRY = Duration.ofSeconds(1).toNanos();
+    /** How often a lease is revalidated while it is in doubt, or while local callers wait for it. Its key may have been deleted. */
+    static final long POLL_INTERVAL = Duration.ofSeconds(1).toNanos();
 
     /** A renewal may be sent early by the lease divided by this, to share a batch with others. */
     private static final int MAX_EARLY_SHARE = 256;
@@ -113,6 +114,12 @@ final class StoreLease implements Runnable {
 
     /** Whether the store has not confirmed the lease since the last reconnect or eviction. */
     private boolean inDoubt;
+
+    /** When the request was sent by which the store last confirmed the lease. */
+    private long confirmedAt;
+
+    /** When the first renewal since the last reply or failure was sent; null if there is none. */
+    private @Nullable AskedAt unanswered;
 
     /** Whether no caller ever received it. The minimum hold does not apply then. */
     private boolean unused;
@@ -189,6 +196,21 @@ final class StoreLease implements Runnable {
     void begin() {
         long requested = end - Deadline.certain(options.duration().toNanos());
         schedule(requested - startedAt < 0 ? requested : startedAt);
+    }
+
+    boolean isRecentlyConfirmed(long now) {
+        return now - confirmedAt < POLL_INTERVAL;
+    }
+
+    /** A local caller has begun to wait: revalidates the lease as soon as its last confirmation is a second old. */
+    void poll(long now, List<Runnable> actions) {
+        if (unanswered != null) return;
+        if (!isRecentlyConfirmed(now)) {
+            revalidate(now, actions);
+            actions.add(client.renewals::send);
+        } else if (timer.due() - confirmedAt > POLL_INTERVAL) {
+            setRenewalTimer(confirmedAt + POLL_INTERVAL);
+        }
     }
 
     void end() {
@@ -433,6 +455,7 @@ final class StoreLease implements Runnable {
     private void send(Renewing renewing, List<Runnable> actions) {
         AskedAt sent = AskedAt.now(client.time);
         LeaseStore.Renewal request = new LeaseStore.Renewal(resource.name(), owner, renewing.lease);
+        if (unanswered == null) unanswered = sent;
         setRenewalTimer(sent.nanos() + options.duration().toNanos() / 10);
         actions.add(() -> client.renewals.add(
                 request,
@@ -454,11 +477,13 @@ final class StoreLease implements Runnable {
             @Nullable Boolean held,
             @Nullable Throwable failure,
             List<Runnable> actions) {
+        unanswered = null;
+        if (!Boolean.FALSE.equals(held)) resource.waiting().refuseTries(actions);
         if (failure != null) {
-            if (inDoubt && REVALIDATION_RETRY < options.duration().toNanos() / 10)
-                setRenewalTimer(client.time.nanos() + REVALIDATION_RETRY);
-            Throwable cause = Futures.cause(failure);
-            actions.add(() -> client.tellLater(listener -> listener.renewalFailed(resource.subject(), cause)));
+            if ((inDoubt || resource.isAwaitedLocally())
+                    && POLL_INTERVAL < options.duration().toNanos() / 10)
+                setRenewalTimer(client.time.nanos() + POLL_INTERVAL);
+            tellFailed(Futures.cause(failure), actions);
         } else if (Boolean.TRUE.equals(held)) {
             if (client.isHeard()) tellRenewed(sent.nanos() - renewing.due, actions);
             Deadline later = sent.plus(renewing.lease);
@@ -468,6 +493,10 @@ final class StoreLease implements Runnable {
         } else if (!reserved) {
             resource.lose(this, LossCause.REFUSED, actions);
         }
+    }
+
+    private void tellFailed(Throwable cause, List<Runnable> actions) {
+        actions.add(() -> client.tellLater(listener -> listener.renewalFailed(resource.subject(), cause)));
     }
 
     /** Reports the renewal before the deadline is extended: the remaining time shows how close it was. */
@@ -489,10 +518,11 @@ final class StoreLease implements Runnable {
         return false;
     }
 
-    /** Sets the timer to the next renewal, counted from {@code sent}; or to the deadline if there will be no renewal. */
+    /** The store has confirmed a request of this time. Sets the timer to the next renewal, or else to the deadline. */
     private void schedule(long sent) {
-        if (renewsItself(client.time.nanos())) setRenewalTimer(nextRenewal(sent, options.duration()));
-        else setTimer(end, 0);
+        confirmedAt = sent;
+        long next = renewsItself(client.time.nanos()) ? nextRenewal(sent, options.duration()) : end;
+        setRenewalTimer(resource.isAwaitedLocally() && next - sent > POLL_INTERVAL ? sent + POLL_INTERVAL : next);
     }
 
     /** Sets the timer to {@code wanted}, or to the deadline if that comes first. */
@@ -513,7 +543,11 @@ final class StoreLease implements Runnable {
             resource.loseExpired(actions);
             if (ended) return;
             for (Hold hold : holds) hold.checkAbandoned(actions);
-            if (inDoubt || renewsItself(client.time.nanos())) revalidate(timer.due(), actions);
+            // A renewal has no timeout of its own, because a late reply still counts.
+            if (unanswered != null && client.time.nanos() - unanswered.nanos() >= POLL_INTERVAL)
+                tellFailed(new OutcomeUnknownException("the reply to a renewal is overdue", null), actions);
+            if (inDoubt || resource.isAwaitedLocally() || renewsItself(client.time.nanos()))
+                revalidate(timer.due(), actions);
             else setTimer(end, 0);
         });
     }

@@ -131,7 +131,8 @@ final class WaitQueue {
         AcquireAttempt attempt = resource.currentAttempt();
         Throwable failure = attempt == null ? null : attempt.failure();
         if (resource.isBusy()) dismiss(request, actions, () -> request.result.complete(null));
-        else if (failure != null) dismiss(request, actions, () -> request.result.completeExceptionally(failure));
+        else if (failure != null && request.hasOwnTimeout)
+            dismiss(request, actions, () -> request.result.completeExceptionally(failure));
         else {
             request.overdue = true;
             if (attempt != null) attempt.refresh(actions);
@@ -146,6 +147,13 @@ final class WaitQueue {
         remove(request);
         resource.replaceMismatchedAttempt(actions);
         actions.add(settle);
+    }
+
+    /** The name is in use: refuses the callers that waited only to learn that. */
+    void refuseTries(List<Runnable> actions) {
+        if (withTimeout == 0) return;
+        for (AcquireRequest request : all())
+            if (request.awaitsIdle) dismiss(request, actions, () -> request.result.complete(null));
     }
 
     /** Fails all requests; as in {@link #dismiss}, their callers are told last. */

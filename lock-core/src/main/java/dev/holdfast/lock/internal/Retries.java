@@ -23,6 +23,9 @@ import java.util.function.Supplier;
  */
 public final class Retries {
 
+    /** The default retry timeout. Redisson's defaults give up after 4 to 8 s. */
+    public static final Duration DEFAULT_PATIENCE = Duration.ofSeconds(10);
+
     /** The pauses between attempts. */
     public static final Backoff PAUSES = new Backoff(Duration.ofMillis(5), Duration.ofMillis(320));
 

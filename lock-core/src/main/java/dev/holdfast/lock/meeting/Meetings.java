@@ -2,6 +2,7 @@ package dev.holdfast.lock.meeting;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.internal.CallbackExecutors;
+import dev.holdfast.lock.internal.Retries;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
@@ -108,7 +109,7 @@ public final class Meetings implements AutoCloseable {
     public static final class Builder {
 
         final MeetingStore store;
-        Duration patience = Duration.ofSeconds(2);
+        Duration patience = Retries.DEFAULT_PATIENCE;
         Executor callbacks = CallbackExecutors.DEFAULT;
         TimeSource time = TimeSource.system();
 
@@ -117,7 +118,7 @@ public final class Meetings implements AutoCloseable {
         }
 
         /**
-         * How long a call is retried while the store fails; 2 s by default. A request that was sent is waited for until
+         * How long a call is retried while the store fails; 10 s by default. A request that was sent is waited for until
          * the store's own timeout, even beyond this time.
          *
          * @param patience longer than zero, at most 365 days

@@ -130,6 +130,31 @@ public abstract class ClosingContract extends Contract {
         assertThat(closing.get()).isEqualTo(6);
     }
 
+    @ParameterizedTest
+    @EnumSource(
+            value = Verb.class,
+            names = {"ACQUIRE", "ACQUIRE_ALL", "LEAVE"})
+    void closeAwaitsARequestInFlightAndTheReleasesThatFollowFromIt(Verb delayed) throws Exception {
+        fixture.takesSeveralInOneStep();
+        Peer peer = peer();
+        peer.wire().fault(delayed, Fault.HELD_REQUEST);
+        LeaseOptions options = renewed().withDuration(leases(40));
+        if (delayed == Verb.ACQUIRE_ALL)
+            peer.locks().all(name, name + "2").withOptions(options).acquireAsync();
+        else peer.locks().lock(name, options).acquireAsync().thenAccept(Lease::releaseAsync);
+        fixture.eventually("it is in flight", () -> peer.wire().count(delayed) > 0);
+        Call<Boolean> closing = call(() -> {
+            peer.locks().close();
+            peer.wire().die();
+            return true;
+        });
+        fixture.during(leases(0.1), "close waits", () -> !closing.isDone());
+        peer.wire().fault(Fault.NONE);
+        peer.wire().letGo();
+        closing.get();
+        assertThat(peer().locks().lock(name).tryAcquire()).isPresent();
+    }
+
     @Test
     void eachHolderIsNotifiedBeforeItsLeaseIsReleased() throws Exception {
         Queue<Runnable> callbacks = new ConcurrentLinkedQueue<>();

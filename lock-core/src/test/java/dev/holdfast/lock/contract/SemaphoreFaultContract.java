@@ -131,7 +131,7 @@ public abstract class SemaphoreFaultContract extends PermitContract {
         peer.wire().fault(Fault.REFUSED);
         assertThatThrownBy(semaphore::availablePermits).isInstanceOf(BackendUnavailableException.class);
         assertThatThrownBy(() -> semaphore.resize(3)).isInstanceOf(BackendUnavailableException.class);
-        assertThatThrownBy(semaphore::tryAcquire).isInstanceOf(BackendUnavailableException.class);
+        assertThat(failure(semaphore.tryAcquireAsync())).isInstanceOf(BackendUnavailableException.class);
         peer.wire().fault(Fault.NONE);
         peer.locks().close();
         assertThatThrownBy(semaphore::availablePermits).isInstanceOf(IllegalStateException.class);

@@ -154,7 +154,9 @@ class LockMetersTest {
         wire.fault(Fault.FORBIDDEN);
         assertThatThrownBy(() -> locks.lock("a", MANUAL).tryAcquire()).isInstanceOf(BackendUnavailableException.class);
         wire.fault(Fault.LOST_REPLY);
-        assertThatThrownBy(() -> locks.lock("a", MANUAL).tryAcquire()).isInstanceOf(OutcomeUnknownException.class);
+        var unanswered = locks.lock("a", MANUAL).tryAcquireAsync().toCompletableFuture();
+        time.advance(Duration.ofSeconds(11));
+        assertThatThrownBy(() -> unanswered.getNow(null)).hasCauseInstanceOf(OutcomeUnknownException.class);
         wire.fault(Fault.NONE);
         locks.close();
         assertThatThrownBy(() -> locks.lock("a", MANUAL).tryAcquire()).isInstanceOf(IllegalStateException.class);

@@ -252,8 +252,9 @@ class QuorumLeaseStoreTest {
         LockLease lease = acquired(holder);
         quorum.servers.forEach(TestQuorum.Server::restartEmpty);
         for (int i = 0; i < 290; i++) {
+            var trying = other.locks.lock("a", options()).tryAcquireAsync(Duration.ofMillis(50));
             quorum.time.advance(Duration.ofMillis(100));
-            assertThatThrownBy(() -> tried(other)).hasMessageContaining("does not vote");
+            assertThatThrownBy(() -> quorum.await(trying)).hasMessageContaining("does not vote");
         }
         assertThat(lease.isHeld()).isFalse();
         quorum.time.advance(Duration.ofSeconds(2));

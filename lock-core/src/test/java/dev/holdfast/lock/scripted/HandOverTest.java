@@ -101,6 +101,8 @@ class HandOverTest extends Scripted {
         LockLease first = held(AUTOMATIC, 5);
         CompletableFuture<LockLease> second = acquire(AUTOMATIC);
         first.releaseAsync();
+        after(millis(1000));
+        store.next("renew").is(true);
         after(LEASE.dividedBy(3));
         Question renewal = store.next("renew");
         assertThat(renewal.owner()).isEqualTo(store.all.get(0).owner());

@@ -64,10 +64,11 @@ class ImpatienceTest extends Scripted {
         CompletableFuture<Optional<LockLease>> attempt = tryNow();
         assertThat(attempt).isNotDone();
         store.next("acquire").refused();
-        assertThatThrownBy(attempt::join).hasCauseInstanceOf(BackendUnavailableException.class);
+        assertThat(attempt).isNotDone();
         CompletableFuture<Optional<LockLease>> another = tryNow();
         after(millis(20));
         store.next("acquire").busy(5, LEASE);
+        assertThat(got(attempt)).isEmpty();
         assertThat(got(another)).isEmpty();
         assertThat(got(tryNow())).isEmpty();
     }

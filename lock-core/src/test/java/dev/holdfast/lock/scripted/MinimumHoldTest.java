@@ -82,9 +82,10 @@ class MinimumHoldTest extends Scripted {
         store.next("acquire").granted(5);
         store.next("acquire").busy(6, LEASE);
         after(millis(40));
+        List<Question> leaves = List.of(store.next("leave"), store.next("leave"));
+        assertThat(leaves).extracting(Question::name).containsExactlyInAnyOrder("a", "b");
+        leaves.forEach(leave -> leave.is(true));
         assertThat(got(attempt)).isEmpty();
-        assertThat(List.of(store.next("leave").name(), store.next("leave").name()))
-                .containsExactlyInAnyOrder("a", "b");
         store.nothing();
     }
 

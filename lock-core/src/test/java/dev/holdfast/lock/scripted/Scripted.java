@@ -32,6 +32,7 @@ abstract class Scripted {
     final VirtualTime time = new VirtualTime();
     final ScriptedStore store = new ScriptedStore();
     final List<LockListener.Arrival> arrivals = new ArrayList<>();
+    final List<Throwable> renewalFailures = new ArrayList<>();
     final Locks locks = Locks.builder(store)
             .time(time)
             .callbacks(new Trampoline())
@@ -40,6 +41,11 @@ abstract class Scripted {
                 @Override
                 public void acquired(Subject subject, Lease lease, Duration waited, Arrival arrival) {
                     arrivals.add(arrival);
+                }
+
+                @Override
+                public void renewalFailed(Subject subject, Throwable cause) {
+                    renewalFailures.add(cause);
                 }
             })
             .build();

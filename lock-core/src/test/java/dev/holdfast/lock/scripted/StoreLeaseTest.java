@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.LossCause;
+import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.PermitLease;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.scripted.ScriptedStore.Question;
@@ -200,10 +201,21 @@ class StoreLeaseTest extends Scripted {
         store.nothing();
         after(LEASE);
         assertThat(isLost(lease, LossCause.EXPIRED)).isTrue();
-        Question asked = store.next("acquire");
+        Question asked = store.all.get(store.all.size() - 1);
+        assertThat(asked.verb()).isEqualTo("acquire");
         assertThat(asked.owner()).isNotEqualTo(before.owner());
         asked.granted(6);
         assertThat(got(next).fencingToken()).isGreaterThan(lease.fencingToken());
+    }
+
+    @Test
+    void anOverdueRenewalIsReportedWhileItsReplyCanStillCount() {
+        LockLease lease = held(AUTOMATIC, 5);
+        Question slow = nextRenewal();
+        after(millis(3000));
+        assertThat(renewalFailures).singleElement().isInstanceOf(OutcomeUnknownException.class);
+        slow.is(true);
+        assertThat(lease.remaining()).isGreaterThan(millis(25_000));
     }
 
     @Test

@@ -214,6 +214,8 @@ final class Simulation {
         // A cancelled timer leaves its scheduled task behind, which runs once more for nothing: after the longest
         // patience at the latest.
         time.advance(SimulatedProcess.longestPatience(faults));
+        // The latest releases are remembered for a failover.
+        time.advance(Duration.ofSeconds(30));
         for (SimulatedProcess process : processes)
             if (!process.isDead() && process.clock.pending() > 0) fail(process.id + " still has timers at the end");
     }

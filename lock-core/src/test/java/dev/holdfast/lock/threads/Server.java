@@ -88,8 +88,12 @@ final class Server {
                 Schedule.thread(name + ", replies"),
                 Schedule.thread(name + ", messages")));
         connections.add(connection);
-        Locks.Builder settings =
-                Locks.builder(connection).time(time).listener(told).callbacks(Schedule.threads(name + ", callback"));
+        // Time may jump to the next timer while a reply is on its way, and that is no outage.
+        Locks.Builder settings = Locks.builder(connection)
+                .patience(Duration.ofDays(1))
+                .time(time)
+                .listener(told)
+                .callbacks(Schedule.threads(name + ", callback"));
         Locks client = EngineAccess.withClientId(settings, "client" + number, new Random(number)::nextLong)
                 .build();
         clients.add(client);

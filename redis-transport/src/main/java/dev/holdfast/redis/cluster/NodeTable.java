@@ -122,6 +122,8 @@ final class NodeTable {
             Address owner = topology.owners()[slot];
             bySlot.set(slot, owner == null ? null : byAddress.get(owner));
         }
+        // A promoted replica is a new server, although no connection was reopened.
+        if (!owners.containsAll(primaries)) activity.reconnected();
         primaries = owners;
         members = topology.members();
         owners.forEach(Node::open);

@@ -5,7 +5,9 @@ import java.time.Duration;
 /** The command timeout of a transport over a client that belongs to the application. */
 public final class CommandTimeout {
 
-    private static final Duration DEFAULT = Duration.ofSeconds(2);
+    /** As Redisson's, so that no round trip or stall is too long that Redisson rides out. */
+    public static final Duration DEFAULT = Duration.ofSeconds(3);
+
     private static final Duration SHORTEST = Duration.ofMillis(10);
     private static final Duration LONGEST = Duration.ofMinutes(1);
 

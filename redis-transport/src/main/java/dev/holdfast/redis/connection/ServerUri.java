@@ -92,7 +92,7 @@ public final class ServerUri {
     private @Nullable String libraryName;
     private @Nullable String libraryVersion;
     private Verification verification = Verification.FULL;
-    private Duration timeout = Duration.ofSeconds(2);
+    private Duration timeout = CommandTimeout.DEFAULT;
 
     /** The database and the parameters, as they were written. */
     private String rest = "";

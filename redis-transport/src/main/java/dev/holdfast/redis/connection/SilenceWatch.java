@@ -12,7 +12,7 @@ import java.util.function.Function;
  * and then a reconnect would only discard the replies that are on their way.
  *
  * <p>So a second connection sends a {@code PING}. If its reply overtakes those of the silent connection, the silent one is dropped.
- * It is also dropped after ten command timeouts of silence: by default 20 s, which is what a lease has left at its renewal.
+ * It is also dropped after ten command timeouts of silence: by default 30 s, a whole lease.
  */
 final class SilenceWatch {
 

@@ -109,7 +109,7 @@ public final class LettuceTransport extends ForwardingTransport {
      * Connects through an application's client, which stays open when the transport is closed. Blocks for 10 s at the
      * longest. The client needs a default URI. For a Redis Cluster use {@link #of(RedisClusterClient)}.
      *
-     * <p>The timeout of the client's URI applies to commands if it was set, and is from 10 ms to 1 min; else it is 2 s.
+     * <p>The timeout of the client's URI applies to commands if it was set, and is from 10 ms to 1 min; else it is 3 s.
      * The transport uses the client's threads, its options for connecting, its tracing and its command listeners. It does not use
      * the client's {@code TimeoutOptions}, request queue size or reconnect settings: its connections reconnect with a backoff of
      * at most 1 s. The client and its own connections are not changed.
@@ -291,7 +291,7 @@ public final class LettuceTransport extends ForwardingTransport {
     /** Settings of a transport with a client of its own. Not safe for use by many threads. */
     public static final class Builder {
 
-        static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(2);
+        static final Duration COMMAND_TIMEOUT = CommandTimeout.DEFAULT;
         static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
         private final RedisURI uri;
@@ -313,7 +313,7 @@ public final class LettuceTransport extends ForwardingTransport {
         /**
          * How long to wait for the reply to a command, which then fails with an unknown outcome.
          *
-         * @param commandTimeout from 10 ms to 1 min; 2 s by default
+         * @param commandTimeout from 10 ms to 1 min; 3 s by default
          * @return this builder
          */
         public Builder commandTimeout(Duration commandTimeout) {

@@ -71,7 +71,7 @@ public final class RedissonTransport extends ForwardingTransport {
     /**
      * Connects through an application's client, which stays open when the transport is closed. Blocks for 10 s at the
      * longest, as each later {@link #subscribe} does. A command without a reply fails with an unknown outcome: after the
-     * client's {@code timeout} if it was changed, and is from 10 ms to 1 min; else after 2 s.
+     * client's {@code timeout} if it was changed, and is from 10 ms to 1 min; else after 3 s.
      *
      * @param client the application's client
      * @return the transport; close it at the end

@@ -13,10 +13,10 @@ class CommandTimeoutTest {
                     # of the client | applies
                     PT0.5S          | PT0.5S
                     PT30S           | PT30S
-                    PT1M            | PT2S
-                    PT0S            | PT2S
-                    PT0.009S        | PT2S
-                    PT1H            | PT2S
+                    PT1M            | PT3S
+                    PT0S            | PT3S
+                    PT0.009S        | PT3S
+                    PT1H            | PT3S
                     """, delimiter = '|')
     void isTheClientsIfItWasSetAndCanBeUsed(Duration ofClient, Duration applies) {
         assertThat(CommandTimeout.of(ofClient, Duration.ofMinutes(1))).isEqualTo(applies);

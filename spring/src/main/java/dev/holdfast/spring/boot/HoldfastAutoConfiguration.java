@@ -5,6 +5,7 @@ import dev.holdfast.counter.CounterListener;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.LockListener;
 import dev.holdfast.lock.LockTracer;
+import dev.holdfast.lock.internal.Retries;
 import dev.holdfast.spring.HoldfastMethods;
 import dev.holdfast.spring.LockTemplate;
 import org.springframework.beans.factory.ObjectProvider;
@@ -60,7 +61,10 @@ public final class HoldfastAutoConfiguration {
             ObjectProvider<HoldfastCustomizer> customizers) {
         Holdfast.Builder builder = Holdfast.builder(connection.transport());
         try {
-            Settings.apply("holdfast.patience", () -> builder.patience(properties.patience()));
+            // Only a patience that was set limits the wait of queued callers.
+            if (environment.containsProperty("holdfast.patience")
+                    || !properties.patience().equals(Retries.DEFAULT_PATIENCE))
+                Settings.apply("holdfast.patience", () -> builder.patience(properties.patience()));
             Settings.apply("holdfast.token-memory", () -> builder.tokenMemory(properties.tokenMemory()));
             String application = properties.application();
             if (application != null && !application.isBlank())

@@ -28,8 +28,8 @@ record HoldfastProperties(
         @Nullable String client,
         @Nullable String application,
         @Nullable String namespace,
-        @DefaultValue("2s") Duration patience,
+        @DefaultValue("10s") Duration patience,
         @DefaultValue("48h") Duration tokenMemory,
-        @DefaultValue("2s") Duration commandTimeout,
+        @DefaultValue("3s") Duration commandTimeout,
         @Nullable Integer adviceOrder,
         @DefaultValue("true") boolean failFast) {}

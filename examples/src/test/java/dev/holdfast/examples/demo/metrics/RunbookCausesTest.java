@@ -11,6 +11,7 @@ import dev.holdfast.Holdfast;
 import dev.holdfast.counter.Codec;
 import dev.holdfast.counter.sequence.Sequencer;
 import dev.holdfast.counter.sequence.SequencerOptions;
+import dev.holdfast.lock.DistributedLock;
 import dev.holdfast.lock.HoldfastException;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
@@ -352,7 +353,10 @@ final class RunbookCausesTest {
     }
 
     private static Recording dropped(Incident in) throws Exception {
-        in.connect().lock(NAME, BRIEF.withDuration(Duration.ofSeconds(6))).acquire();
+        DistributedLock lock = in.connect().lock(NAME, BRIEF.withDuration(Duration.ofSeconds(6)));
+        Thread forgetful = new Thread(lock::acquireUninterruptibly);
+        forgetful.start();
+        forgetful.join();
         until(() -> {
             System.gc();
             Thread.sleep(500);

@@ -1,0 +1,76 @@
+package dev.holdfast.lock.engine;
+
+import dev.holdfast.lock.internal.TimerQueue;
+import dev.holdfast.lock.spi.OwnerId;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * The latest releases, which are repeated once after a reconnect. A primary that is being replaced acknowledges releases
+ * that its successor never sees, and the name would stay taken for a whole lease. A repetition is harmless, because an owner
+ * id is never used again. Thread-safe.
+ */
+final class RecentReleases {
+
+    /** The old primary of a planned failover keeps its connections for over 10 s. */
+    private static final long MEMORY = Duration.ofSeconds(15).toNanos();
+
+    /** About two seconds of a client that does nothing but lock and unlock. */
+    private static final int CAPACITY = 32_768;
+
+    private record Release(String name, OwnerId owner, Duration lease, long keptUntil, long at) {}
+
+    private final LockClient client;
+    private final ReentrantLock mutex = new ReentrantLock();
+    private final TimerQueue.Timer expiry = new TimerQueue.Timer(this::forgetOld);
+    private Deque<Release> releases = new ArrayDeque<>();
+
+    RecentReleases(LockClient client) {
+        this.client = client;
+    }
+
+    /** The store has acknowledged the release of this lease. */
+    void add(String name, StoreLease released, long keptUntil) {
+        long now = client.time.nanos();
+        mutex.lock();
+        try {
+            if (client.isClosed()) return;
+            if (releases.isEmpty()) client.timers.set(expiry, now + MEMORY, 0);
+            if (releases.size() == CAPACITY) releases.remove();
+            releases.add(new Release(name, released.owner, released.options.duration(), keptUntil, now));
+        } finally {
+            mutex.unlock();
+        }
+    }
+
+    void repeat() {
+        for (Release each : takeAll())
+            RetryingRelease.leaveLater(client, each.name, each.owner, each.lease, each.keptUntil);
+    }
+
+    /** Forgets all releases, and returns them. */
+    Iterable<Release> takeAll() {
+        mutex.lock();
+        try {
+            client.timers.cancel(expiry);
+            Deque<Release> all = releases;
+            releases = new ArrayDeque<>();
+            return all;
+        } finally {
+            mutex.unlock();
+        }
+    }
+
+    private void forgetOld() {
+        long now = client.time.nanos();
+        mutex.lock();
+        try {
+            while (!releases.isEmpty() && now - releases.element().at >= MEMORY) releases.remove();
+            if (!releases.isEmpty()) client.timers.set(expiry, now + MEMORY, 0);
+        } finally {
+            mutex.unlock();
+        }
+    }
+}
