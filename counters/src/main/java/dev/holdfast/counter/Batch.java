@@ -19,7 +19,7 @@ final class Batch {
     /** Limit of running sums, so that the difference of two of them fits into a long. */
     private static final long LIMIT = (1L << 62) - 1;
 
-    private final Call<?> first;
+    final Call<?> first;
     private Call<?> last;
     private int calls = 1;
     private long sum;
@@ -40,6 +40,9 @@ final class Batch {
 
     /** The first of the calls whose callers have to be notified of their results. */
     private @Nullable Call<?> settled;
+
+    /** Those of them on which no thread is blocked. */
+    private @Nullable Call<?> settledStages;
 
     private Batch(Call<?> first) {
         this.first = first;
@@ -209,6 +212,8 @@ final class Batch {
     /** Wakes the callers that are blocked, and completes the stages of the others in one task of {@code callbacks}. */
     void notifyCallers(Executor callbacks) {
         Call<?> call = settled;
+        // Allocated before the calls are unlinked.
+        Runnable completion = () -> deliver(settledStages);
         settled = null;
         Call<?> blocked = null;
         Call<?> stages = null;
@@ -229,9 +234,9 @@ final class Batch {
         }
         deliver(blocked);
         if (stages == null) return;
-        Call<?> head = stages;
+        settledStages = stages;
         // An executor that throws may still run the task: completing a future twice is harmless.
-        CallbackExecutors.run(callbacks, () -> deliver(head));
+        CallbackExecutors.run(callbacks, completion);
     }
 
     private static void deliver(@Nullable Call<?> head) {

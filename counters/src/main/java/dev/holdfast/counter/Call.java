@@ -2,6 +2,7 @@ package dev.holdfast.counter;
 
 import dev.holdfast.counter.spi.Answer;
 import dev.holdfast.counter.spi.Operation;
+import dev.holdfast.lock.internal.Headroom;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -86,7 +87,13 @@ class Call<T> extends CompletableFuture<T> {
 
     /** Completes the future with the result or the failure. */
     final void deliver() {
-        if (failure != null) completeExceptionally(failure);
-        else complete(result);
+        for (int attempt = 1; !isDone(); attempt++) {
+            try {
+                if (failure != null) completeExceptionally(failure);
+                else complete(result);
+            } catch (OutOfMemoryError e) {
+                Headroom.awaitHeap(attempt, e);
+            }
+        }
     }
 }

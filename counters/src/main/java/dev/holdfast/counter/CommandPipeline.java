@@ -5,12 +5,11 @@ import dev.holdfast.counter.spi.Answer;
 import dev.holdfast.counter.spi.Request;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
-import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Blocking;
+import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.Retries;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -49,10 +48,11 @@ import org.jspecify.annotations.Nullable;
  *       more;
  *   <li>perhaps done, without a ticket: its calls fail with an unknown outcome.
  * </ul>
+ *
+ * <p><b>If the driver throws</b>, the pipeline is discarded: its calls fail with an unknown outcome, and the next call begins
+ * another.
  */
 final class CommandPipeline {
-
-    private static final System.Logger LOG = AsyncLog.of(CommandPipeline.class.getName());
 
     private final String name;
     private final CounterEngine engine;
@@ -80,6 +80,18 @@ final class CommandPipeline {
      * and server work at the same time.
      */
     private @Nullable Batch settled;
+
+    /** The calls that left the queue last, until their callers are notified. */
+    private @Nullable Batch current;
+
+    /** What the driver has thrown. Nobody drives from then on. */
+    private volatile @Nullable Throwable crash;
+
+    /** Allocated in advance, for when the heap is full. */
+    private final Runnable discard = this::discard;
+
+    private @Nullable Call<?> discardedInbox;
+    private boolean ended;
 
     private @Nullable Session session;
 
@@ -130,8 +142,42 @@ final class CommandPipeline {
 
     /** Sends commands until a stage or a timer takes over, or no call is left. */
     void drive() {
-        boolean driving = true;
-        while (driving && ensureCallQueued()) driving = sendNext();
+        try {
+            boolean driving = crash == null;
+            while (driving && ensureCallQueued()) driving = sendNext();
+        } catch (Throwable e) {
+            crashed(e);
+        }
+    }
+
+    private void crashed(Throwable cause) {
+        crash = cause;
+        engine.timers.soon(discard);
+    }
+
+    /** Idempotent: the timer repeats it until it succeeds. */
+    private void discard() {
+        if (discardedInbox == null) discardedInbox = inbox.abandon();
+        reportEnd();
+        // The results of the current batch may be incomplete.
+        if (settled != current) notifyCallers();
+        Throwable failure = outcomeUnknown(String.valueOf(crash), crash);
+        if (current != null) failAll(current.first, failure);
+        failAll(queue, failure);
+        failAll(discardedInbox, failure);
+    }
+
+    private void failAll(@Nullable Call<?> head, Throwable failure) {
+        for (Call<?> call = head; call != null; call = call.next) {
+            call.fail(failure);
+            if (call.blocking) call.deliver();
+            else CallbackExecutors.run(engine.callbacks, call::deliver);
+        }
+    }
+
+    private void dequeue(Batch batch) {
+        current = batch;
+        queue = batch.detach();
     }
 
     /** Sends one command. Returns whether the driver may continue at once; if not, a stage or a timer takes over. */
@@ -142,7 +188,7 @@ final class CommandPipeline {
             if (session == null || session.isOver()) return openSession(batch.options());
             batch.ticket = session.next(batch.options());
         }
-        queue = batch.detach();
+        dequeue(batch);
         lastKnownValue = null;
         batch.sentAt = engine.time.nanos();
         if (queue == null && batch.allReorderable()) overtakableCalls = batch.calls();
@@ -169,21 +215,20 @@ final class CommandPipeline {
 
     private <T> void resume(@Nullable T answer, @Nullable Throwable failure, AnswerHandler<T> handler) {
         try {
-            if (!handler.handle(answer, failure)) return;
+            if (crash != null || !handler.handle(answer, failure)) return;
             // With nothing to send, the callers need not wait until the driver has left.
             if (queue == null && inbox.isEmpty()) notifyCallers();
             drive();
         } catch (Throwable e) {
-            // The stage that runs this method would swallow the exception.
-            LOG.log(Level.ERROR, () -> what() + " failed to go on", e);
-            throw e;
+            crashed(e);
         }
     }
 
     private void notifyCallers() {
-        Batch batch = settled;
+        if (settled == null) return;
+        settled.notifyCallers(engine.callbacks);
+        if (current == settled) current = null;
         settled = null;
-        if (batch != null) batch.notifyCallers(engine.callbacks);
     }
 
     /**
@@ -207,7 +252,7 @@ final class CommandPipeline {
         Batch expired = Batch.expired(queue, now, engine.patience);
         if (expired == null) return;
         notifyCallers();
-        queue = expired.detach();
+        dequeue(expired);
         fail(expired, outOfPatience());
     }
 
@@ -313,7 +358,7 @@ final class CommandPipeline {
     private void pause(Throwable cause, Runnable retry) {
         lastFailure = cause;
         engine.listener.repeated(name, cause);
-        engine.time.schedule(Retries.PAUSES.nanos(failures++), retry);
+        engine.timers.at(engine.time.nanos() + Retries.PAUSES.nanos(failures++), retry);
     }
 
     private boolean openSession(CounterOptions options) {
@@ -335,7 +380,7 @@ final class CommandPipeline {
             return false;
         }
         Batch batch = Batch.combine(queue, null);
-        queue = batch.detach();
+        dequeue(batch);
         fail(batch, cause);
         return true;
     }
@@ -344,17 +389,18 @@ final class CommandPipeline {
      * Ends this pipeline, and then notifies the last callers. Returns false if a call has arrived meanwhile.
      */
     private boolean end() {
-        Batch last = settled;
-        settled = null;
         // Before the inbox closes: a new pipeline may begin right after that.
         if (session != null) engine.idleSessions.keep(name, session);
         session = null;
-        if (!inbox.close()) {
-            settled = last;
-            return false;
-        }
-        onEnd.accept(this);
-        if (last != null) last.notifyCallers(engine.callbacks);
+        if (!inbox.close()) return false;
+        reportEnd();
+        notifyCallers();
         return true;
+    }
+
+    private void reportEnd() {
+        if (ended) return;
+        ended = true;
+        onEnd.accept(this);
     }
 }

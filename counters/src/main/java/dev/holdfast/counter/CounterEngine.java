@@ -3,6 +3,8 @@ package dev.holdfast.counter;
 import dev.holdfast.counter.spi.CounterStore;
 import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.internal.Headroom;
+import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.TimeSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,6 +39,7 @@ final class CounterEngine {
 
     final IdleSessions idleSessions;
     final PauseDetector pauses;
+    final TimerQueue timers;
 
     private final int backlog;
     private final ConcurrentMap<String, CommandPipeline> pipelines = new ConcurrentHashMap<>();
@@ -64,6 +67,7 @@ final class CounterEngine {
         this.idleSessions = new IdleSessions(settings.time);
         this.backlog = settings.backlog;
         this.pauses = pauseDetector();
+        this.timers = new TimerQueue(time);
     }
 
     /** An engine of the same client for another store, whose names are independent of these. */
@@ -77,6 +81,7 @@ final class CounterEngine {
         this.idleSessions = new IdleSessions(client.time);
         this.backlog = client.backlog;
         this.pauses = pauseDetector();
+        this.timers = new TimerQueue(time);
     }
 
     private PauseDetector pauseDetector() {
@@ -91,6 +96,8 @@ final class CounterEngine {
         }
         while (true) {
             CommandPipeline pipeline = pipelines.get(name);
+            // Only these calls may send on this thread.
+            if ((pipeline == null || call.blocking) && !hasStack(call)) return;
             if (pipeline == null) {
                 CommandPipeline begun = new CommandPipeline(name, this, call, ended -> ended(name, ended));
                 pipeline = pipelines.putIfAbsent(name, begun);
@@ -112,6 +119,16 @@ final class CounterEngine {
                 // Its driver will remove it too, but may be slow.
                 case CLOSED -> pipelines.remove(name, pipeline);
             }
+        }
+    }
+
+    private static boolean hasStack(Call<?> call) {
+        try {
+            Headroom.ensureStack();
+            return true;
+        } catch (StackOverflowError e) {
+            call.completeExceptionally(new IllegalStateException("not sent: the stack is nearly full", e));
+            return false;
         }
     }
 

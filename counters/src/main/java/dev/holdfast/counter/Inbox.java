@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *   calls   --drain-->      EMPTY
  *   calls   --takeUpTo-->   EMPTY     not by the driver
  *   EMPTY   --close-->      CLOSED    the driver leaves; offers are rejected
+ *   any     --abandon-->    CLOSED    the driver has failed
  * </pre>
  */
 final class Inbox {
@@ -83,6 +84,13 @@ final class Inbox {
     /** Rejects all further offers, unless a call is waiting. */
     boolean close() {
         return top.compareAndSet(EMPTY, CLOSED);
+    }
+
+    /** Rejects all further offers, and returns the calls that wait, newest first. */
+    @Nullable
+    Call<?> abandon() {
+        Call<?> last = top.getAndSet(CLOSED);
+        return last == EMPTY || last == CLOSED ? null : last;
     }
 
     /** A state in the position of a call. It is never sent. */

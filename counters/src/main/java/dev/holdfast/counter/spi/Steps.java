@@ -3,6 +3,7 @@ package dev.holdfast.counter.spi;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.Headroom;
 import dev.holdfast.lock.internal.Retries;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.TimeSource;
@@ -143,6 +144,11 @@ public final class Steps {
     }
 
     private @Nullable RuntimeException enter(String what) {
+        try {
+            Headroom.ensureStack();
+        } catch (StackOverflowError e) {
+            return new IllegalStateException("not sent: the stack is nearly full", e);
+        }
         return switch (pending.enter(backlog)) {
             case IN -> null;
             case CLOSED -> closed();

@@ -3,6 +3,7 @@ package dev.holdfast.lock.election;
 import dev.holdfast.lock.DistributedLock;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.LossCause;
+import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.internal.TimerQueue;
@@ -124,14 +125,34 @@ final class Candidate {
 
     private void startAttempt() {
         CompletableFuture<Void> mine = new CompletableFuture<>();
-        if (!underMutex(() -> register(mine))) return;
-        CompletableFuture<LockLease> acquisition = Futures.ask(lock::acquireAsync);
-        acquisition.whenComplete((lease, failure) -> timers.insistOn(() -> {
-            if (lease != null) elected(mine, lease);
-            else failed(mine, failure);
-        }));
-        // Withdrawing completes mine, possibly before this line; the acquisition is cancelled in both cases.
-        mine.thenRun(() -> acquisition.cancel(false));
+        Runnable acquiring = new Acquiring(mine);
+        if (underMutex(() -> register(mine))) timers.insistOn(acquiring);
+    }
+
+    /** Acquires the lock, and runs again for the result. Idempotent, so it can be repeated after an error. */
+    private final class Acquiring implements Runnable {
+
+        private final CompletableFuture<Void> mine;
+        private volatile @Nullable CompletableFuture<LockLease> acquisition;
+
+        Acquiring(CompletableFuture<Void> mine) {
+            this.mine = mine;
+        }
+
+        @Override
+        public void run() {
+            if (acquisition == null) acquisition = Futures.ask(lock::acquireAsync);
+            CompletableFuture<LockLease> result = acquisition;
+            if (!result.isDone()) {
+                // Withdrawing completes mine, possibly before this line; the acquisition is cancelled in both cases.
+                mine.thenRun(() -> result.cancel(false));
+                result.whenComplete((lease, failure) -> timers.insistOn(this));
+            } else if (result.isCompletedExceptionally()) {
+                failed(mine, Blocking.result(result.handle((lease, failure) -> failure)));
+            } else {
+                elected(mine, Blocking.result(result));
+            }
+        }
     }
 
     private boolean register(CompletableFuture<Void> mine) {
@@ -144,14 +165,15 @@ final class Candidate {
         return campaigning && attempt == null && term == null && taskTerm == null && pause == null;
     }
 
+    /** A repetition after an error continues the term that it has begun. */
     private void elected(CompletableFuture<Void> mine, LockLease lease) {
         LeadershipTerm begun = underMutex(() -> {
-            if (attempt != mine) return null;
+            if (attempt != mine) return term != null && term.lease == lease ? term : null;
             LeadershipTerm elected = new LeadershipTerm(lease, work, time.nanos());
+            callbacks.add(() -> listener.onElected(lease.fencingToken()));
             attempt = null;
             term = elected;
             if (work != null) taskTerm = elected;
-            callbacks.add(() -> listener.onElected(lease.fencingToken()));
             return elected;
         });
         if (begun == null) {
@@ -167,7 +189,8 @@ final class Candidate {
 
     private void failed(CompletableFuture<Void> mine, Throwable failure) {
         underMutex(() -> {
-            if (attempt != mine) return null;
+            // Without an attempt or a pause, this is a repetition after an error.
+            if (attempt != mine && !canStartAttempt()) return null;
             attempt = null;
             reportFailure(Futures.cause(failure), pauseBeforeNextAttempt());
             return null;

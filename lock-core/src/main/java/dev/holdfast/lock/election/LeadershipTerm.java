@@ -21,6 +21,7 @@ final class LeadershipTerm {
 
     private final Interruptible taskThread = new Interruptible();
     private final @Nullable Work work;
+    private volatile boolean begun;
     private final CompletableFuture<Void> taskReturned = new CompletableFuture<>();
     private final CompletableFuture<Void> listenerReturned = new CompletableFuture<>();
 
@@ -37,8 +38,10 @@ final class LeadershipTerm {
         this.leadership = new Leadership(lease);
     }
 
-    /** Starts the task, if there is one. {@code ended} is called when the task ends, with its exception or null. */
+    /** Starts the task, if there is one, once. {@code ended} is called when the task ends, with its exception or null. */
     void begin(BiConsumer<LeadershipTerm, @Nullable Throwable> ended) {
+        if (begun) return;
+        begun = true;
         Work started = work;
         if (started == null) {
             taskReturned.complete(null);

@@ -54,9 +54,12 @@ final class OrderedCallbacks {
         while (!calls.isEmpty() && delivering.compareAndSet(false, true)) {
             lastThread = Thread.currentThread();
             inCallback = lastThread;
-            for (Runnable call = calls.poll(); call != null; call = calls.poll()) guarded(call);
-            inCallback = null;
-            delivering.set(false);
+            try {
+                for (Runnable call = calls.poll(); call != null; call = calls.poll()) guarded(call);
+            } finally {
+                inCallback = null;
+                delivering.set(false);
+            }
         }
     }
 

@@ -8,6 +8,7 @@ import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.Headroom;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.Mode;
 import java.time.Duration;
@@ -199,6 +200,7 @@ final class AcquireRequest {
     }
 
     private void submit() {
+        Headroom.ensureStack();
         trail = client.trail(subject);
         client.submit(this);
     }

@@ -56,8 +56,8 @@ public final class CallbackExecutors {
         try {
             executor.execute(task);
         } catch (Throwable e) {
-            tellOfRefusal(e);
             runRefused(task);
+            tellOfRefusal(e);
         }
     }
 
@@ -90,19 +90,20 @@ public final class CallbackExecutors {
     private static void tellOfRefusal(Throwable why) {
         long number = REFUSALS.incrementAndGet();
         if (Long.bitCount(number) > 1) return;
-        String others = "what a callback executor did not take runs on another thread; so far in this JVM: " + number;
-        LOG.log(Level.WARNING, others, why);
+        try {
+            LOG.log(
+                    Level.WARNING,
+                    "what a callback executor did not take runs on another thread; so far in this JVM: " + number,
+                    why);
+        } catch (OutOfMemoryError e) {
+            // The task matters more than the warning.
+        }
     }
 
     private static void runRefused(Runnable task) {
         try {
             REFUSED.execute(task);
         } catch (Throwable e) {
-            LOG.log(
-                    Level.WARNING,
-                    "there is no thread for a callback, which runs on "
-                            + Thread.currentThread().getName(),
-                    e);
             task.run();
         }
     }

@@ -28,6 +28,7 @@ public final class EventQueue {
     private final AtomicInteger pending = new AtomicInteger();
 
     private final AtomicLong dropped = new AtomicLong();
+    private final Runnable worker = this::work;
 
     /**
      * Creates an empty queue.
@@ -45,7 +46,7 @@ public final class EventQueue {
     /** Adds an event that is never dropped. */
     public void add(Runnable event) {
         events.add(event);
-        if (pending.getAndIncrement() < maxWorkers) CallbackExecutors.run(executor, this::work);
+        if (pending.getAndIncrement() < maxWorkers) CallbackExecutors.run(executor, worker);
     }
 
     /** Adds an event, or drops it if the queue is full. Drops are logged when the backlog has halved. */
@@ -69,10 +70,14 @@ public final class EventQueue {
 
     private void work() {
         for (int i = 0; i < BATCH; i++) {
-            deliver(events.remove());
+            try {
+                deliver(events.remove());
+            } catch (Error e) {
+                // Logging has failed. A worker that ended here would never be replaced.
+            }
             if (pending.decrementAndGet() < maxWorkers) return;
         }
-        CallbackExecutors.run(executor, this::work);
+        CallbackExecutors.run(executor, worker);
     }
 
     private void deliver(Runnable event) {

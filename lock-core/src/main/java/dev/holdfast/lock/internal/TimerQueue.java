@@ -8,9 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A task that throws anything, such as an {@link OutOfMemoryError}, does not affect the others. It runs again after a
  * pause, unless it has set or cancelled its timer by then. So a step that failed once is not the last one of its kind, but
- * it may be done twice.
+ * it may be done twice. Setting a timer waits while the heap is full, because all recovery depends on timers.
  */
 public final class TimerQueue {
 
@@ -37,6 +35,11 @@ public final class TimerQueue {
     private static final long BUCKET_NANOS = 1 << 24;
 
     private static final int NONE = -1;
+
+    static {
+        // A class cannot be loaded while the heap is full.
+        Headroom.ensureStack();
+    }
 
     /** The longest time by which a timer may fire early. */
     public static final long MAX_EARLY = Duration.ofMillis(50).toNanos();
@@ -116,17 +119,12 @@ public final class TimerQueue {
 
     /** Runs a task after a short pause, as when something has failed. */
     public void soon(Runnable task) {
-        at(persistently(() -> time.nanos() + PAUSE), task);
-    }
-
-    /** What all timers depend on is worth some attempts if memory is short. */
-    private static <T> T persistently(Supplier<T> step) {
         for (int attempt = 1; ; attempt++) {
             try {
-                return step.get();
+                setOnce(new Timer(task), time.nanos() + PAUSE, 0);
+                return;
             } catch (Error e) {
-                if (attempt == 100) throw e;
-                LockSupport.parkNanos(PAUSE / 10);
+                Headroom.awaitHeap(attempt, e);
             }
         }
     }
@@ -138,12 +136,26 @@ public final class TimerQueue {
      * @param early by how many nanoseconds it may fire early, from 0 to {@link #MAX_EARLY}
      */
     public void set(Timer timer, long due, long early) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                setOnce(timer, due, early);
+                return;
+            } catch (Error e) {
+                Headroom.awaitHeap(attempt, e);
+            }
+        }
+    }
+
+    private void setOnce(Timer timer, long due, long early) {
         mutex.lock();
         try {
             move(timer, due);
             timer.early = early;
             timer.number = numbers++;
-            if (!firing && (armed == null || due - armedFor < 0)) arm(due, false);
+            if (firing) return;
+            // After a failure to arm, an earlier timer may be set.
+            if (armed == null) arm(earliest(buckets.firstEntry().getValue()), false);
+            else if (due - armedFor < 0) arm(due, false);
         } finally {
             mutex.unlock();
         }
@@ -226,7 +238,7 @@ public final class TimerQueue {
         if (armed != null) armed.close();
         armed = null;
         armedFor = due;
-        armed = persistently(() -> time.schedule(pauses ? PAUSE : due - time.nanos(), fire));
+        armed = time.schedule(pauses ? PAUSE : due - time.nanos(), fire);
     }
 
     private void fire() {
@@ -248,7 +260,14 @@ public final class TimerQueue {
             tell(e);
         }
         complete &= run(afterFiring);
-        armNext(complete);
+        for (int attempt = 1; ; attempt++) {
+            try {
+                armNext(complete);
+                return;
+            } catch (Error e) {
+                Headroom.awaitHeap(attempt, e);
+            }
+        }
     }
 
     /** Returns whether no task has failed. A timer stays set until its task is done. */

@@ -1,6 +1,7 @@
 package dev.holdfast.lock.spi;
 
 import dev.holdfast.lock.internal.DaemonThreads;
+import dev.holdfast.lock.internal.Headroom;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -27,10 +28,27 @@ final class SystemTimeSource implements TimeSource {
     private volatile @Nullable Thread thread;
 
     private SystemTimeSource() {
-        timer = new ScheduledThreadPoolExecutor(1, task -> thread = DaemonThreads.create("holdfast-timer", task));
+        timer = new ScheduledThreadPoolExecutor(
+                1, task -> thread = DaemonThreads.create("holdfast-timer", () -> work(task)));
         timer.setRemoveOnCancelPolicy(true);
         timer.setKeepAliveTime(IDLE_MILLIS, TimeUnit.MILLISECONDS);
         timer.allowCoreThreadTimeOut(true);
+    }
+
+    /** A worker that waits for its next task allocates, and so dies if the heap is full; the pool then fails to replace it. */
+    private void work(Runnable worker) {
+        try {
+            worker.run();
+        } catch (OutOfMemoryError died) {
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    timer.prestartCoreThread();
+                    return;
+                } catch (OutOfMemoryError e) {
+                    Headroom.awaitHeap(attempt, e);
+                }
+            }
+        }
     }
 
     @Override

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -221,5 +222,31 @@ class CampaignTest {
                 .isThrownBy(() -> election.runWhileLeader(callbacks, null))
                 .withMessageContaining("task");
         assertThat(wire.calls()).isEmpty();
+    }
+
+    @Test
+    void anErrorWhileATermBeginsNeitherReleasesTheLeaseNorEndsTheCampaign() {
+        DistributedLock lock = locks.lock("campaign", LeaseOptions.defaults().withDuration(LEASE));
+        LockLease lease = lock.tryAcquire().orElseThrow();
+        AtomicInteger errors = new AtomicInteger(3);
+        Object failing = Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {LockLease.class}, (self, method, args) -> {
+                    if (method.getName().equals("whenLost") && errors.getAndDecrement() > 0)
+                        throw new OutOfMemoryError("Java heap space");
+                    return method.invoke(lease, args);
+                });
+        DistributedLock granting = (DistributedLock) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {DistributedLock.class},
+                (self, method, args) -> method.getName().equals("acquireAsync")
+                        ? CompletableFuture.completedFuture(failing)
+                        : method.invoke(lock, args));
+        LeaderElection election =
+                LeaderElection.builder(granting).time(time).callbacks(callbacks).build();
+        election.campaign();
+        time.advance(Duration.ofSeconds(1));
+        assertThat(errors).hasNegativeValue();
+        assertThat(lease.isHeld()).isTrue();
+        assertThat(election.isLeader()).isTrue();
     }
 }

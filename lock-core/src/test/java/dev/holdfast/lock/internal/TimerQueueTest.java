@@ -143,7 +143,7 @@ class TimerQueueTest {
                 if (failures.getAndDecrement() > 0) throw new OutOfMemoryError("Java heap space");
             }
         };
-        for (int i = 1; i < 20; i++) {
+        for (int i : new int[] {1, 2, 3, 4, 5, 10, 19, 300}) {
             fired.clear();
             TimerQueue timers = new TimerQueue(shortOfMemory);
             timers.at(time.nanos() + 10 * MILLI, () -> fired.add("first"));

@@ -40,6 +40,9 @@ final class JedisCommands implements CommandConnection, ReconnectingWire.Reader 
     /** Whether a thread writes. Only that thread takes from {@code outgoing}. */
     private final AtomicBoolean writing = new AtomicBoolean();
 
+    /** Allocated in advance: an error while {@link #writing} is set would end all writing. */
+    private final Runnable blockingWriter = this::writeBlocking;
+
     /** Null while there is no connection. */
     private volatile @Nullable Link link;
 
@@ -98,7 +101,7 @@ final class JedisCommands implements CommandConnection, ReconnectingWire.Reader 
     private void write() {
         for (int round = 1; !outgoing.isEmpty() && writing.compareAndSet(false, true); round++) {
             if (round == MOST_ROUNDS || !writeQueued(false)) {
-                CallbackExecutors.run(CallbackExecutors.DEFAULT, this::writeBlocking);
+                CallbackExecutors.run(CallbackExecutors.DEFAULT, blockingWriter);
                 return;
             }
             writing.set(false);
@@ -175,7 +178,7 @@ final class JedisCommands implements CommandConnection, ReconnectingWire.Reader 
         void flush() {
             try {
                 wire.flush();
-            } catch (RuntimeException e) {
+            } catch (Throwable e) {
                 wire.cut();
             }
         }

@@ -104,12 +104,10 @@ final class ReconnectingWire {
 
     private void readAndReconnect(Wire first) {
         for (Wire wire = first; wire != null; wire = reconnect()) {
-            Subscription renewal = wire.keepLoggedIn(reader::logIn);
-            Throwable end = readToTheEnd(wire);
-            renewal.close();
-            current = null;
-            wire.cut();
             try {
+                Throwable end = readToTheEnd(wire);
+                current = null;
+                wire.cut();
                 reader.broken(end);
             } catch (Throwable e) {
                 // Whoever was not told has a timeout.
@@ -118,8 +116,9 @@ final class ReconnectingWire {
     }
 
     /** Returns why no more is read: also an error, such as a reply that is too large for the memory. */
+    @SuppressWarnings("try")
     private Throwable readToTheEnd(Wire wire) {
-        try {
+        try (Subscription ignored = wire.keepLoggedIn(reader::logIn)) {
             while (true) {
                 Object reply = wire.read();
                 if (!(reply instanceof JedisDataException) && wire.hasLasted(STEADY)) failures = 0;

@@ -170,8 +170,8 @@ final class Wire extends Connection {
     void cut() {
         try {
             socket.close();
-        } catch (IOException e) {
-            // It is closed all the same.
+        } catch (IOException | OutOfMemoryError e) {
+            // Nobody uses it again.
         }
     }
 
