@@ -79,7 +79,7 @@ public final class ClusterTransport implements RedisTransport {
         NodeConnector connector = new NodeConnector(servers, seeds);
         this.timeout = timeout;
         activity = new Activity(time);
-        nodes = new NodeTable(connector, seeds, activity, time, timeout);
+        nodes = new NodeTable(connector, seeds, activity, time, timeout, this::refreshTopology);
         checks = EvictionWatch.schedule(time, this::check);
         subscriptions = new ClusterSubscriptions(
                 connector, nodes, attempt, activity, time, blockingTasks, this::refreshTopology);
@@ -133,21 +133,22 @@ public final class ClusterTransport implements RedisTransport {
     @Override
     public CompletionStage<List<String>> evalsha(Script script, List<String> keys, List<String> args) {
         activity.commandSent(script, keys);
-        return run("EVALSHA", script.digest(server()), keys, args, script.isRenewal());
+        return run(script, "EVALSHA", script.digest(server()), keys, args);
     }
 
     @Override
     public CompletionStage<List<String>> eval(Script script, List<String> keys, List<String> args) {
         activity.commandSent(script, keys);
-        return run("EVAL", script.text(server()), keys, args, script.isRenewal());
+        return run(script, "EVAL", script.text(server()), keys, args);
     }
 
     private CompletionStage<List<String>> run(
-            String command, String script, List<String> keys, List<String> args, boolean untimed) {
+            Script script, String command, String body, List<String> keys, List<String> args) {
+        boolean untimed = script.isRenewal();
         NodeOperation<List<String>> operation = (node, asking) -> asking
-                ? node.runAsking(command, script, keys, args, untimed)
-                : node.run(command, script, keys, args, untimed);
-        return new RoutedCommand<>(keys, untimed ? NO_TIMEOUT : timeout, operation).send();
+                ? node.runAsking(command, body, keys, args, untimed)
+                : node.run(command, body, keys, args, untimed);
+        return new RoutedCommand<>(script, keys, untimed ? NO_TIMEOUT : timeout, operation).send();
     }
 
     @Override
@@ -157,7 +158,7 @@ public final class ClusterTransport implements RedisTransport {
         String text = script.text(server());
         NodeOperation<Waited> operation = (node, asking) ->
                 node.replicationWaits().run(new ReplicationWaits.ScriptCall(text, keys, args, asking), wanted, timeout);
-        return new RoutedCommand<>(keys, this.timeout.plus(timeout), operation).send();
+        return new RoutedCommand<>(script, keys, this.timeout.plus(timeout), operation).send();
     }
 
     @Override
@@ -222,6 +223,7 @@ public final class ClusterTransport implements RedisTransport {
     /** One command, which follows redirections until a node has answered it. */
     private final class RoutedCommand<T> {
 
+        private final Script script;
         private final int slot;
         private final Duration timeout;
         private final NodeOperation<T> operation;
@@ -230,7 +232,8 @@ public final class ClusterTransport implements RedisTransport {
         private int redirections;
 
         /** @param timeout after which the command is not sent to another node */
-        RoutedCommand(List<String> keys, Duration timeout, NodeOperation<T> operation) {
+        RoutedCommand(Script script, List<String> keys, Duration timeout, NodeOperation<T> operation) {
+            this.script = script;
             this.slot = keys.isEmpty() ? -1 : Slots.of(keys.get(0));
             this.timeout = timeout;
             this.operation = operation;
@@ -245,7 +248,10 @@ public final class ClusterTransport implements RedisTransport {
         }
 
         private void sendTo(Node node, boolean asking) {
-            operation.runAt(node, asking).whenComplete((answer, failure) -> {
+            CompletionStage<T> outcome = node.idleCheck().delays(script)
+                    ? node.idleCheck().afterPing(() -> operation.runAt(node, asking))
+                    : operation.runAt(node, asking);
+            outcome.whenComplete((answer, failure) -> {
                 Throwable cause = failure == null ? null : Futures.cause(failure);
                 node.recordOutcome(cause);
                 if (cause == null) reply.complete(answer);

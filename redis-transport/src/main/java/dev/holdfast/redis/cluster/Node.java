@@ -9,6 +9,7 @@ import dev.holdfast.redis.connection.Address;
 import dev.holdfast.redis.connection.CommandConnection;
 import dev.holdfast.redis.connection.Connector;
 import dev.holdfast.redis.connection.EvictionWatch;
+import dev.holdfast.redis.connection.IdleCheck;
 import dev.holdfast.redis.connection.ReplicationWaits;
 import dev.holdfast.redis.connection.ServerProbe;
 import java.time.Duration;
@@ -34,29 +35,38 @@ final class Node implements CommandConnection {
     private final LazyConnection askingConnection;
     private final ReplicationWaits replicationWaits;
     private final EvictionWatch evictions;
+    private final IdleCheck idleCheck;
     private volatile boolean unanswered;
     private volatile boolean seesMinority;
     private volatile long suspectedNanos;
     private volatile long lastUsedNanos;
     private volatile @Nullable ServerTraits traits;
 
-    /** @param onTraitsKnown runs when the server's version and mode are known */
+    /**
+     * @param onTraitsKnown runs when the server's version and mode are known
+     * @param onSuspected runs when the node is late to reply after an idle period
+     */
     Node(
             Address address,
             Connector connector,
             Activity activity,
             TimeSource time,
             Duration timeout,
-            Runnable onTraitsKnown) {
+            Runnable onTraitsKnown,
+            Runnable onSuspected) {
         this.address = address;
         this.activity = activity;
         this.time = time;
         this.connection = new LazyConnection(
                 time, timeout, () -> connector.connect(address).thenCompose(opened -> probe(opened, onTraitsKnown)));
         this.askingConnection = new LazyConnection(time, timeout, () -> connector.connect(address));
-        this.replicationWaits = new ReplicationWaits(
-                extraTimeout -> connection.open().thenCompose(opened -> opened.openAnother(extraTimeout)));
+        this.replicationWaits = new ReplicationWaits(this::openAnother);
         this.evictions = new EvictionWatch(this, time, activity);
+        this.idleCheck = new IdleCheck(this, time, onSuspected);
+    }
+
+    IdleCheck idleCheck() {
+        return idleCheck;
     }
 
     EvictionWatch evictions() {
@@ -119,6 +129,11 @@ final class Node implements CommandConnection {
     @Override
     public CompletionStage<List<String>> command(List<String> parts, boolean untimed) {
         return connection.whenOpen(opened -> opened.command(parts, untimed));
+    }
+
+    @Override
+    public CompletionStage<CommandConnection> openAnother(Duration extraTimeout) {
+        return connection.open().thenCompose(opened -> opened.openAnother(extraTimeout));
     }
 
     /**

@@ -42,6 +42,7 @@ final class NodeTable {
     private final Activity activity;
     private final TimeSource time;
     private final Duration timeout;
+    private final Runnable refreshTopology;
     private final Map<Address, Node> nodes = new ConcurrentHashMap<>();
     private final AtomicReferenceArray<@Nullable Node> bySlot = new AtomicReferenceArray<>(Slots.COUNT);
     private volatile ServerTraits traits = new ServerTraits("unknown", false, false, true);
@@ -49,12 +50,13 @@ final class NodeTable {
     private volatile Set<Address> members = Set.of();
     private volatile boolean closed;
 
-    NodeTable(Connector connector, List<Address> seeds, Activity activity, TimeSource time, Duration timeout) {
+    NodeTable(Connector connector, List<Address> seeds, Activity activity, TimeSource time, Duration timeout, Runnable refreshTopology) {
         this.connector = connector;
         this.seeds = List.copyOf(seeds);
         this.activity = activity;
         this.time = time;
         this.timeout = timeout;
+        this.refreshTopology = refreshTopology;
     }
 
     /** The owner of a slot, as far as this client knows. */
@@ -73,7 +75,7 @@ final class NodeTable {
     /** The node at an address. Creates it if it is unknown. */
     Node nodeAt(Address address) {
         Node node = nodes.computeIfAbsent(
-                address, to -> new Node(to, connector, activity, time, timeout, this::updateTraits));
+                address, to -> new Node(to, connector, activity, time, timeout, this::updateTraits, refreshTopology));
         node.markUsed(time.nanos());
         return node;
     }
@@ -124,7 +126,9 @@ final class NodeTable {
         }
         // A promoted replica is a new server, although no connection was reopened.
         if (!owners.containsAll(primaries)) activity.reconnected();
+        List<Node> former = primaries;
         primaries = owners;
+        for (Node node : former) if (!owners.contains(node)) node.idleCheck().abandon();
         members = topology.members();
         owners.forEach(Node::open);
         long now = time.nanos();

@@ -29,6 +29,7 @@ public final class ServerTransport implements RedisTransport {
     private final ReplicationWaits replicationWaits;
     private final Shortcuts shortcuts;
     private final RoleCheck role;
+    private final IdleCheck idleCheck;
     private final Activity activity;
     private final EvictionWatch evictions;
     private final Subscription checks;
@@ -54,6 +55,7 @@ public final class ServerTransport implements RedisTransport {
         this.traits = traits;
         this.shortcuts = new Shortcuts(connection);
         this.role = new RoleCheck(connection, time);
+        this.idleCheck = new IdleCheck(connection, time, () -> {});
         this.replicationWaits = new ReplicationWaits(connection::openAnother);
         this.activity = activity;
         this.evictions = new EvictionWatch(connection, time, activity);
@@ -114,12 +116,18 @@ public final class ServerTransport implements RedisTransport {
 
     private <T> CompletionStage<T> toPrimary(Script script, List<String> keys, Supplier<CompletionStage<T>> command) {
         activity.commandSent(script, keys);
+        if (idleCheck.delays(script)) return idleCheck.afterPing(() -> toPrimary(script, keys, command));
         return role.isPrimary() ? command.get() : role.guard(command, script.isRenewal());
     }
 
     @Override
     public Subscription subscribe(String channel, Consumer<String> messages, Runnable resumed) {
         return activity.track(channel, resumed, pubSub.subscribe(channel, messages, resumed));
+    }
+
+    /** For a caller that has to check its own conditions again after the {@code PING}. */
+    public IdleCheck idleCheck() {
+        return idleCheck;
     }
 
     /** The connection for messages, which is checked. */

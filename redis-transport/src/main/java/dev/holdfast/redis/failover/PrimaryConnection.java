@@ -2,7 +2,6 @@ package dev.holdfast.redis.failover;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.spi.TimeSource;
-import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.ServerTraits;
 import dev.holdfast.redis.connection.Activity;
 import dev.holdfast.redis.connection.Address;
@@ -12,7 +11,7 @@ import dev.holdfast.redis.connection.ServerTransport;
 
 /** The connections to a server that has reported itself as a primary. */
 record PrimaryConnection(
-        Address address, CommandConnection connection, PubSubConnection pubSub, RedisTransport transport) {
+        Address address, CommandConnection connection, PubSubConnection pubSub, ServerTransport transport) {
 
     PrimaryConnection(
             Address address,

@@ -21,6 +21,7 @@ import dev.holdfast.redis.connection.Address;
 import dev.holdfast.redis.connection.CommandConnection;
 import dev.holdfast.redis.connection.ConnectAttempt;
 import dev.holdfast.redis.connection.Connector;
+import dev.holdfast.redis.connection.IdleCheck;
 import dev.holdfast.redis.connection.MovableSubscriptions;
 import dev.holdfast.redis.connection.RoleCheck;
 import dev.holdfast.redis.connection.ServerProbe;
@@ -197,6 +198,9 @@ public final class PrimaryTransport implements RedisTransport {
             time.schedule(pause, () -> over.complete(null));
             return over.thenCompose(any -> send(script, command));
         }
+        // Here, so that the confirmation is checked again after the PING.
+        IdleCheck idleCheck = server.transport().idleCheck();
+        if (idleCheck.delays(script)) return watchFailures(server, idleCheck.afterPing(() -> send(script, command)));
         return watchFailures(server, command.apply(server.transport()));
     }
 

@@ -133,6 +133,18 @@ class ClusterTransportTest {
     }
 
     @Test
+    void theFirstCallAfterAnUnnoticedFailoverIsNotSentAndFindsTheSuccessor() {
+        cluster.advance(7000);
+        first.link.blackhole();
+        cluster.move(0, cluster.spare, cluster.nodes);
+        CompletableFuture<?> call = cluster.run(0);
+        cluster.advance(800);
+        assertThat(call).isDone();
+        assertThat(failure(call)).isInstanceOf(BackendUnavailableException.class);
+        assertServedBy(cluster.spare, 0);
+    }
+
+    @Test
     void aClientWithIdBlocksKeepsProbingItsConnection() {
         Script lease = Script.of("id_lease.lua", "return {}");
         var unused = cluster.transport.evalsha(lease, List.of(FakeCluster.keyOf(0)), List.of());

@@ -2,9 +2,12 @@ package dev.holdfast.redis.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.redis.Script;
 import dev.holdfast.redis.failover.FakeSentinelGroup.Client;
 import dev.holdfast.redis.failover.FakeSentinelGroup.Execution;
 import dev.holdfast.redis.testing.FakeNetwork.Link;
+import dev.holdfast.redis.testing.Stages;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -45,17 +48,57 @@ class IdleClientTest {
     }
 
     @Test
-    void theFirstCallTakesOneRoundTripMoreAndStartsNoPolling() {
-        assertServedBy(group.old, client.grant(), 4);
+    void theFirstCallTakesTwoRoundTripsMoreAndStartsNoPolling() {
+        assertServedBy(group.old, client.grant(), 6);
         group.advance(60_000);
         assertThat(polls()).isEqualTo(1);
     }
 
     @Test
-    void callsThatWaitForThePollKeepTheirOrder() {
+    void callsThatWaitForThePollAndThePingKeepTheirOrder() {
         var unusedGrant = client.grant();
-        assertServedBy(group.old, client.renew(), 4);
-        assertThat(group.old.executed).extracting(Execution::what).containsExactly("grant", "renew");
+        Script release = FakeSentinelGroup.GRANT.asUpkeep();
+        var released = client.transport.evalsha(release, List.of("key"), List.of("release"));
+        assertServedBy(group.old, released.toCompletableFuture(), 6);
+        assertThat(group.old.executed).extracting(Execution::what).containsExactly("grant", "release");
+    }
+
+    @Test
+    void aConnectionThatDiedWhileIdleIsReplacedAndTheCallWasNotSent() {
+        client.toOld.forgetConnections();
+        var first = client.grant();
+        group.advance(300);
+        assertThat(first).isDone();
+        assertThat(Stages.failure(first)).isInstanceOf(BackendUnavailableException.class);
+        assertServedBy(group.old, client.grant(), 4);
+    }
+
+    @Test
+    void aLinkThatBecameSlowWhileIdleKeepsItsConnectionAndItsCall() {
+        client.toOld.roundTrip(Duration.ofMillis(700));
+        assertServedBy(group.old, client.grant(), 1500);
+        assertThat(client.toOld.drops()).isZero();
+    }
+
+    @Test
+    void aPingThatTimesOutStopsNeitherARenewalNorTheNextCall() {
+        client.toOld.roundTrip(Duration.ofMillis(2500));
+        var first = client.grant();
+        assertServedBy(group.old, client.renew(), 3000);
+        assertThat(Stages.failure(first)).isInstanceOf(BackendUnavailableException.class);
+        var unused = client.grant();
+        group.advance(1500);
+        assertThat(group.old.executed).extracting(Execution::what).containsExactly("renew", "grant");
+    }
+
+    @Test
+    void aCallIsNotSentToAPrimaryThatWasReplacedDuringThePing() {
+        client.toOld.roundTrip(Duration.ofMillis(1800));
+        var call = client.grant();
+        group.advance(10);
+        group.promote(0, 1, 2);
+        assertServedBy(group.next, call, 4000);
+        assertThat(group.old.executed).isEmpty();
     }
 
     @Test
@@ -104,7 +147,7 @@ class IdleClientTest {
         assertServedBy(group.old, client.grant(), 1100);
         for (int i = 0; i < 20; i++) {
             group.advance(7300);
-            assertServedBy(group.old, client.grant(), 2);
+            assertServedBy(group.old, client.grant(), 4);
         }
     }
 

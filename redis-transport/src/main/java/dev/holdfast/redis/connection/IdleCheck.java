@@ -1,0 +1,108 @@
+package dev.holdfast.redis.connection;
+
+import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.lock.internal.DelayedCommands;
+import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.spi.Subscription;
+import dev.holdfast.lock.spi.TimeSource;
+import dev.holdfast.redis.Script;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Validates a connection on use, as connection pools do: the first commands after an idle period wait for a {@code PING}. If the
+ * connection has died meanwhile, they fail as not sent, which any caller may retry. Thread-safe.
+ *
+ * <p>A late {@code PING} fails nothing before the command timeout, since the server may only be slow. But the connection is dropped
+ * if a second one overtakes it, as in {@link SilenceWatch}.
+ */
+@SuppressWarnings("FutureReturnValueIgnored") // the callbacks handle both outcomes
+public final class IdleCheck {
+
+    /** Longer than the polls of any waiter are apart. */
+    private static final long IDLE = Duration.ofSeconds(6).toNanos();
+
+    /** A {@code PING} is late after this time plus two round trips. */
+    private static final long SLACK = Duration.ofMillis(200).toNanos();
+
+    /** One {@code PING}, and the commands that wait for it. */
+    private record Ping(CompletableFuture<List<String>> reply, DelayedCommands waiting) {}
+
+    private final CommandConnection connection;
+    private final TimeSource time;
+    private final Runnable onLate;
+    private final AtomicReference<@Nullable Ping> running = new AtomicReference<>();
+    private volatile long lastUsed;
+    private volatile long roundTrip;
+
+    /** @param onLate runs on the timer's thread when a {@code PING} is late */
+    public IdleCheck(CommandConnection connection, TimeSource time, Runnable onLate) {
+        this.connection = connection;
+        this.time = time;
+        this.onLate = onLate;
+        this.lastUsed = time.nanos();
+    }
+
+    /**
+     * Whether the script has to go through {@link #afterPing}; if not, it counts as sent. A renewal never waits, because it must
+     * not depend on a command timeout. Other upkeep is idempotent, and waits only to keep its order.
+     */
+    public boolean delays(Script script) {
+        if (running.get() != null) return !script.isRenewal();
+        long now = time.nanos();
+        if (now - lastUsed >= IDLE) return !script.isUpkeep();
+        lastUsed = now;
+        return false;
+    }
+
+    /** Sends the command when the server has replied to a {@code PING}. */
+    public <T> CompletionStage<T> afterPing(Supplier<CompletionStage<T>> command) {
+        Ping next = new Ping(new CompletableFuture<>(), new DelayedCommands());
+        Ping earlier = running.compareAndExchange(null, next);
+        Ping ping = earlier == null ? next : earlier;
+        CompletionStage<T> outcome = ping.waiting.add(() -> ping.reply.thenCompose(pong -> command.get()));
+        if (earlier == null) send(ping);
+        else if (running.get() != ping) ping.waiting.sendAll();
+        return outcome;
+    }
+
+    /** Fails the waiting commands as not sent, because they belong to another server now. */
+    public void abandon() {
+        Ping ping = running.get();
+        if (ping != null) ping.reply.completeExceptionally(notSent("the server has been replaced", null));
+    }
+
+    private void send(Ping ping) {
+        long sent = time.nanos();
+        Subscription timer = time.schedule(SLACK + 2 * roundTrip, () -> {
+            onLate.run();
+            SilenceWatch.probe(() -> connection.openAnother(Duration.ZERO)).thenAccept(replied -> {
+                if (replied && !ping.reply.isDone()) connection.drop();
+            });
+        });
+        ping.reply.whenComplete((pong, failure) -> {
+            timer.close();
+            // Also after a failure: on a link slower than the command timeout, nothing would ever be sent.
+            lastUsed = time.nanos();
+            if (failure == null) roundTrip = lastUsed - sent;
+            running.set(null);
+            ping.waiting.sendAll();
+        });
+        Futures.ask(() -> connection.command(List.of("PING"))).whenComplete((pong, failure) -> {
+            if (failure == null || ServerProbe.isRefusal(failure)) ping.reply.complete(List.of());
+            else if (Futures.cause(failure) instanceof OutcomeUnknownException unknown)
+                ping.reply.completeExceptionally(notSent("no reply to PING on an idle connection", unknown));
+            else ping.reply.completeExceptionally(Futures.cause(failure));
+        });
+    }
+
+    private static BackendUnavailableException notSent(String reason, @Nullable Throwable cause) {
+        return BackendUnavailableException.transientFailure("not sent to Redis: " + reason, cause);
+    }
+}
