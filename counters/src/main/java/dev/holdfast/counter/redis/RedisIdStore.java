@@ -3,6 +3,7 @@ package dev.holdfast.counter.redis;
 import dev.holdfast.counter.spi.IdStore;
 import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.Script;
+import dev.holdfast.redis.internal.ScriptNeed;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
@@ -10,8 +11,8 @@ import java.util.concurrent.CompletionStage;
 /** Ids in Redis: the mode and the next free id of a name, at {@code holdfast:{NAME}:ids}. */
 final class RedisIdStore implements IdStore {
 
-    /** Transports recognise it by its name, and then keep checking their connection: see {@code Activity}. */
-    private static final Script LEASE = Script.load(RedisIdStore.class, "id_lease.lua");
+    /** A clone of this process would repeat the ids of a block. */
+    private static final Script LEASE = ScriptNeed.CLONE_DETECTION.mark(Script.load(RedisIdStore.class, "id_lease.lua"));
 
     private final RedisCounterStore store;
 

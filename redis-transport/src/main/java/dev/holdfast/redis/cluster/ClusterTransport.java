@@ -132,13 +132,13 @@ public final class ClusterTransport implements RedisTransport {
 
     @Override
     public CompletionStage<List<String>> evalsha(Script script, List<String> keys, List<String> args) {
-        activity.commandSent(script, keys);
+        activity.commandSent(script);
         return run(script, "EVALSHA", script.digest(server()), keys, args);
     }
 
     @Override
     public CompletionStage<List<String>> eval(Script script, List<String> keys, List<String> args) {
-        activity.commandSent(script, keys);
+        activity.commandSent(script);
         return run(script, "EVAL", script.text(server()), keys, args);
     }
 
@@ -154,7 +154,7 @@ public final class ClusterTransport implements RedisTransport {
     @Override
     public CompletionStage<Waited> evalThenWait(
             Script script, List<String> keys, List<String> args, Copies wanted, Duration timeout) {
-        activity.commandSent(script, keys);
+        activity.commandSent(script);
         String text = script.text(server());
         NodeOperation<Waited> operation = (node, asking) ->
                 node.replicationWaits().run(new ReplicationWaits.ScriptCall(text, keys, args, asking), wanted, timeout);
@@ -164,7 +164,7 @@ public final class ClusterTransport implements RedisTransport {
     @Override
     public Subscription subscribe(String channel, Consumer<String> messages, Runnable resumed) {
         if (closed.get()) throw ServerTransport.closedFailure();
-        return activity.track(channel, resumed, subscriptions.add(channel, messages, resumed));
+        return activity.track(resumed, subscriptions.add(channel, messages, resumed));
     }
 
     @Override
@@ -205,7 +205,7 @@ public final class ClusterTransport implements RedisTransport {
     private void check() {
         nodes.pollEvictions();
         // Always the same node: it takes two timeouts in a row to drop a connection.
-        if (activity.hasIdBlocks())
+        if (activity.detectsClones())
             nodes.primaries().stream().findFirst().ifPresent(node -> node.command(List.of("PING")));
     }
 
@@ -284,7 +284,7 @@ public final class ClusterTransport implements RedisTransport {
 
         @Override
         public CompletionStage<List<String>> evalsha(Script script, List<String> keys, List<String> args) {
-            cluster.activity.commandSent(script, keys);
+            cluster.activity.commandSent(script);
             return send("EVALSHA", script.digest(server()), keys, args);
         }
 

@@ -186,6 +186,7 @@ final class Node implements CommandConnection {
     private CompletionStage<CommandConnection> probe(CommandConnection opened, Runnable onTraitsKnown) {
         opened.whenReopened(() -> {
             activity.reconnected();
+            activity.linger();
             evictions.reopened();
         });
         return ServerProbe.probe(address.toString(), parts -> opened.command(parts, true))

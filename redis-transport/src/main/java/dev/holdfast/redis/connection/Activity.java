@@ -4,8 +4,8 @@ import dev.holdfast.lock.internal.Gaps;
 import dev.holdfast.lock.internal.LeaseHolder;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
-import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.Script;
+import dev.holdfast.redis.internal.ScriptNeed;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -16,8 +16,8 @@ import java.util.function.Predicate;
  * Whether a transport is in use. Heartbeats, Sentinel polls and topology queries run only while it is active, so an idle client
  * costs the servers next to nothing. Thread-safe.
  *
- * <p>A transport is active while a subscriber holds a lease, and for 5 s after it has reconnected or has sent commands in quick
- * succession. A single command, such as the poll of a waiter far back in a queue, leaves it idle.
+ * <p>A transport is active while a subscriber holds a lease, and for 5 s after a reconnect or a script that {@linkplain
+ * ScriptNeed#PUB_SUB needs pub/sub}. Other commands leave it idle, however frequent they are.
  */
 public final class Activity {
 
@@ -26,45 +26,31 @@ public final class Activity {
 
     private static final long LINGER = Duration.ofSeconds(5).toNanos();
 
-    /** Commands this close together count as one: a script and its text after NOSCRIPT, or a lock and its unlock. */
-    private static final long BURST = Duration.ofMillis(100).toNanos();
-
-    /** Two bursts this close together make a transport active. Longer than the polls of a waiter near the front are apart. */
-    private static final long QUICK_SUCCESSION = Duration.ofSeconds(2).toNanos();
-
-    /** The script that leases a block of ids. */
-    private static final String ID_LEASE = "id_lease.lua";
-
-    private record Subscriber(String channel, Runnable resumed, LeaseHolder holder) {}
+    private record Subscriber(Runnable resumed, LeaseHolder holder) {}
 
     private final TimeSource time;
     private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
     private final AtomicLong reconnects = new AtomicLong();
-    private volatile long lastBurst;
+    private volatile long lastCommand;
     private volatile long activeUntil;
-    private volatile boolean hasIdBlocks;
+    private volatile boolean detectsClones;
 
     /** Creates an activity that is idle. */
     public Activity(TimeSource time) {
         this.time = time;
-        this.lastBurst = time.nanos() - QUICK_SUCCESSION;
+        this.lastCommand = time.nanos();
         this.activeUntil = time.nanos();
     }
 
     /** Counts a command of a caller. */
-    public void commandSent(Script script, List<String> keys) {
-        long now = time.nanos();
-        // A script without keys is a query of the inspector, whose replies need a working pub/sub connection.
-        if (keys.isEmpty()) activeUntil = now + LINGER;
-        if (!hasIdBlocks && script.toString().equals(ID_LEASE)) hasIdBlocks = true;
-        long pause = now - lastBurst;
-        if (pause < BURST) return;
-        lastBurst = now;
-        if (pause < QUICK_SUCCESSION) activeUntil = now + LINGER;
+    public void commandSent(Script script) {
+        lastCommand = time.nanos();
+        if (ScriptNeed.PUB_SUB.isMarked(script)) linger();
+        if (ScriptNeed.CLONE_DETECTION.isMarked(script)) detectsClones = true;
     }
 
     /** Keeps the transport active for 5 s. */
-    void linger() {
+    public void linger() {
         activeUntil = time.nanos() + LINGER;
     }
 
@@ -93,8 +79,8 @@ public final class Activity {
      * @param resumed its callback, which may be a {@link LeaseHolder}
      * @return closes the given subscription
      */
-    public Subscription track(String channel, Runnable resumed, Subscription subscription) {
-        Subscriber subscriber = new Subscriber(channel, resumed, LeaseHolder.of(resumed));
+    public Subscription track(Runnable resumed, Subscription subscription) {
+        Subscriber subscriber = new Subscriber(resumed, LeaseHolder.of(resumed));
         subscribers.add(subscriber);
         return () -> {
             subscribers.remove(subscriber);
@@ -104,33 +90,26 @@ public final class Activity {
 
     /** Whether the background checks have to run. */
     public boolean isActive() {
-        return time.nanos() - activeUntil < 0 || subscribers.stream().anyMatch(each -> each.holder.holds(name -> true));
+        return time.nanos() - activeUntil < 0 || holds(name -> true);
     }
 
-    /**
-     * Whether the client may have a block of ids. It issues those without a command, so a clone of its process would repeat them
-     * until its connection is found broken. Such a client pings every 2 s.
-     */
-    public boolean hasIdBlocks() {
-        return hasIdBlocks;
+    /** Whether a caller {@linkplain ScriptNeed#CLONE_DETECTION needs} a {@code PING} every 2 s. */
+    public boolean detectsClones() {
+        return detectsClones;
     }
 
     /** Whether no caller has sent a command for as long as {@link #KEEP_ALIVE}. */
     boolean needsKeepAlive() {
-        return time.nanos() - lastBurst >= KEEP_ALIVE;
+        return time.nanos() - lastCommand >= KEEP_ALIVE;
     }
 
-    /** Whether a lock client holds a lease on a name that matches. */
+    /** Whether a subscriber holds a lease on a name that matches. */
     public boolean holds(Predicate<String> names) {
-        return subscribers.stream().anyMatch(each -> isLockClient(each) && each.holder.holds(names));
+        return subscribers.stream().anyMatch(each -> each.holder.holds(names));
     }
 
-    /** Has the lock clients revalidate their leases. */
+    /** Has the subscribers revalidate their leases. */
     void revalidate() {
-        subscribers.stream().filter(Activity::isLockClient).forEach(each -> each.resumed.run());
-    }
-
-    private static boolean isLockClient(Subscriber subscriber) {
-        return subscriber.channel.contains(Keys.channel(""));
+        subscribers.forEach(each -> each.resumed.run());
     }
 }

@@ -61,7 +61,7 @@ public final class ServerTransport implements RedisTransport {
         this.evictions = new EvictionWatch(connection, time, activity);
         this.checks = EvictionWatch.schedule(time, () -> {
             evictions.poll(name -> true);
-            if (activity.hasIdBlocks()) connection.command(List.of("PING"));
+            if (activity.detectsClones()) connection.command(List.of("PING"));
         });
         this.keepAlives = PeriodicTask.start(time, Activity.KEEP_ALIVE, Activity.KEEP_ALIVE * 3 / 2, () -> {
             if (activity.needsKeepAlive()) connection.command(List.of("PING"));
@@ -95,34 +95,31 @@ public final class ServerTransport implements RedisTransport {
         List<String> command = script.command(keys, args);
         Supplier<CompletionStage<List<String>>> whole =
                 () -> connection.run("EVALSHA", script.digest(traits), keys, args, script.isRenewal());
-        return toPrimary(script, keys, command == null ? whole : () -> shortcuts.run(command, args, whole));
+        return toPrimary(script, command == null ? whole : () -> shortcuts.run(command, args, whole));
     }
 
     @Override
     public CompletionStage<List<String>> eval(Script script, List<String> keys, List<String> args) {
-        return toPrimary(
-                script, keys, () -> connection.run("EVAL", script.text(traits), keys, args, script.isRenewal()));
+        return toPrimary(script, () -> connection.run("EVAL", script.text(traits), keys, args, script.isRenewal()));
     }
 
     @Override
     public CompletionStage<Waited> evalThenWait(
             Script script, List<String> keys, List<String> args, Copies wanted, Duration timeout) {
-        return toPrimary(
-                script,
-                keys,
+        return toPrimary(script,
                 () -> replicationWaits.run(
                         new ReplicationWaits.ScriptCall(script.text(traits), keys, args, false), wanted, timeout));
     }
 
-    private <T> CompletionStage<T> toPrimary(Script script, List<String> keys, Supplier<CompletionStage<T>> command) {
-        activity.commandSent(script, keys);
-        if (idleCheck.delays(script)) return idleCheck.afterPing(() -> toPrimary(script, keys, command));
+    private <T> CompletionStage<T> toPrimary(Script script, Supplier<CompletionStage<T>> command) {
+        activity.commandSent(script);
+        if (idleCheck.delays(script)) return idleCheck.afterPing(() -> toPrimary(script, command));
         return role.isPrimary() ? command.get() : role.guard(command, script.isRenewal());
     }
 
     @Override
     public Subscription subscribe(String channel, Consumer<String> messages, Runnable resumed) {
-        return activity.track(channel, resumed, pubSub.subscribe(channel, messages, resumed));
+        return activity.track(resumed, pubSub.subscribe(channel, messages, resumed));
     }
 
     /** For a caller that has to check its own conditions again after the {@code PING}. */

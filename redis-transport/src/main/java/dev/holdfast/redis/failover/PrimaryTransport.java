@@ -158,23 +158,22 @@ public final class PrimaryTransport implements RedisTransport {
 
     @Override
     public CompletionStage<List<String>> evalsha(Script script, List<String> keys, List<String> args) {
-        return send(script, keys, server -> server.evalsha(script, keys, args));
+        return submit(script, server -> server.evalsha(script, keys, args));
     }
 
     @Override
     public CompletionStage<List<String>> eval(Script script, List<String> keys, List<String> args) {
-        return send(script, keys, server -> server.eval(script, keys, args));
+        return submit(script, server -> server.eval(script, keys, args));
     }
 
     @Override
     public CompletionStage<Waited> evalThenWait(
             Script script, List<String> keys, List<String> args, Copies wanted, Duration timeout) {
-        return send(script, keys, server -> server.evalThenWait(script, keys, args, wanted, timeout));
+        return submit(script, server -> server.evalThenWait(script, keys, args, wanted, timeout));
     }
 
-    private <T> CompletionStage<T> send(
-            Script script, List<String> keys, Function<RedisTransport, CompletionStage<T>> command) {
-        activity.commandSent(script, keys);
+    private <T> CompletionStage<T> submit(Script script, Function<RedisTransport, CompletionStage<T>> command) {
+        activity.commandSent(script);
         // An idle client has skipped its polls. If this command gets a lease, the next poll must come as early as it
         // would have.
         if (time.nanos() - lastResolvedNanos > (serving == null ? 2 * FAILOVER_INTERVAL : INTERVAL)) resolve();
@@ -243,7 +242,7 @@ public final class PrimaryTransport implements RedisTransport {
                     : BackendUnavailableException.transientFailure(
                             "cannot subscribe: there is no primary at the moment", lastFailure);
         });
-        return activity.track(channel, resumed, subscription);
+        return activity.track(resumed, subscription);
     }
 
     /** The traits of the primary in use; those of the first one while there is none. */

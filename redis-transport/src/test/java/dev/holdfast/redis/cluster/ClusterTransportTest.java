@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.redis.Script;
+import dev.holdfast.redis.internal.ScriptNeed;
 import dev.holdfast.redis.cluster.FakeCluster.FakeNode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -146,7 +147,7 @@ class ClusterTransportTest {
 
     @Test
     void aClientWithIdBlocksKeepsProbingItsConnection() {
-        Script lease = Script.of("id_lease.lua", "return {}");
+        Script lease = ScriptNeed.CLONE_DETECTION.mark(Script.of("ids", "return {}"));
         var unused = cluster.transport.evalsha(lease, List.of(FakeCluster.keyOf(0)), List.of());
         cluster.advance(60_000);
         for (int i = 0; i < 20; i++) {

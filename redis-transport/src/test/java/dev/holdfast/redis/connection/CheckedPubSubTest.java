@@ -52,7 +52,7 @@ class CheckedPubSubTest {
                 suspensions++;
             }
         };
-        activity.track(CHANNEL, holder.onResumed(() -> {}), () -> {});
+        activity.track(holder.onResumed(() -> {}), () -> {});
         commands.whenReopened(checked::checkNow);
     }
 

@@ -6,6 +6,7 @@ import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.redis.Script;
 import dev.holdfast.redis.failover.FakeSentinelGroup.Client;
 import dev.holdfast.redis.failover.FakeSentinelGroup.Execution;
+import dev.holdfast.redis.internal.ScriptNeed;
 import dev.holdfast.redis.testing.FakeNetwork.Link;
 import dev.holdfast.redis.testing.Stages;
 import java.time.Duration;
@@ -102,12 +103,10 @@ class IdleClientTest {
     }
 
     @Test
-    void frequentCallsKeepTheViewFresh() {
-        for (int i = 0; i < 3; i++) assertServedBy(group.old, client.grant(), 1500);
-        for (int i = 0; i < 20; i++) {
-            assertServedBy(group.old, client.grant(), 2);
-            group.advance(1500);
-        }
+    void aCallEverySecondCostsOnePollAndStartsNoPolling() {
+        for (int i = 0; i < 20; i++) assertServedBy(group.old, client.grant(), 1000);
+        group.advance(10_000);
+        assertThat(polls()).isEqualTo(20);
     }
 
     @Test
@@ -215,7 +214,8 @@ class IdleClientTest {
 
     @Test
     void aQueryOfTheInspectorMakesAClientActive() {
-        var unused = client.transport.evalsha(FakeSentinelGroup.GRANT, List.of(), List.of("query"));
+        Script query = ScriptNeed.PUB_SUB.mark(Script.of("query", "return {}"));
+        var unused = client.transport.evalsha(query, List.of(), List.of("query"));
         group.advance(4000);
         assertThat(polls()).isGreaterThan(5);
     }
