@@ -38,7 +38,8 @@ public final class Sentinels implements PrimaryResolver {
     private static final long PACE_MEMORY = Duration.ofSeconds(4).toNanos();
 
     private final String name;
-    private final List<SentinelConnection> sentinels;
+    private final Supplier<List<Supplier<CompletionStage<CommandConnection>>>> connectors;
+    private final int leastSentinels;
     private final TimeSource time;
     private final AtomicLong highestEpochSeen = new AtomicLong(-1);
     private final TimerQueue timers;
@@ -46,6 +47,8 @@ public final class Sentinels implements PrimaryResolver {
     /** A newer configuration that arrived after its poll had ended. */
     private final AtomicReference<@Nullable SentinelView> lateView = new AtomicReference<>();
 
+    private volatile List<SentinelConnection> sentinels = List.of();
+    private volatile boolean closed;
     private volatile @Nullable SentinelPoll latestPoll;
     private volatile Runnable changed = () -> {};
 
@@ -61,16 +64,22 @@ public final class Sentinels implements PrimaryResolver {
      * @param connectors one for each Sentinel; connects to it without blocking
      */
     public Sentinels(String name, List<Supplier<CompletionStage<CommandConnection>>> connectors, TimeSource time) {
+        this(name, () -> connectors, time);
+    }
+
+    /** @param connectors asked before each poll; returns an equal connector for the same Sentinel */
+    public Sentinels(
+            String name, Supplier<List<Supplier<CompletionStage<CommandConnection>>>> connectors, TimeSource time) {
         this.name = name;
-        this.sentinels = connectors.stream()
-                .map(connector -> new SentinelConnection(connector, time))
-                .toList();
+        this.connectors = connectors;
+        this.leastSentinels = connectors.get().size();
         this.time = time;
         this.timers = new TimerQueue(time);
     }
 
     @Override
     public CompletionStage<PrimaryStatus> resolve() {
+        List<SentinelConnection> sentinels = currentSentinels();
         SentinelPoll poll = new SentinelPoll(sentinels.size(), highestEpochSeen.get());
         CompletionStage<PrimaryStatus> status = poll.result().thenApply(view -> {
             highestEpochSeen.set(view.epoch());
@@ -94,6 +103,22 @@ public final class Sentinels implements PrimaryResolver {
             timeout.cancel();
         });
         return status;
+    }
+
+    /** An unlisted Sentinel stays until another replaces it: a partition must not turn a minority into a majority. */
+    private List<SentinelConnection> currentSentinels() {
+        List<Supplier<CompletionStage<CommandConnection>>> added = new ArrayList<>(connectors.get());
+        List<SentinelConnection> current = new ArrayList<>();
+        List<SentinelConnection> unlisted = new ArrayList<>();
+        for (SentinelConnection each : sentinels) (added.remove(each.connector) ? current : unlisted).add(each);
+        for (var connector : added) current.add(new SentinelConnection(connector, time));
+        for (SentinelConnection each : unlisted) {
+            if (current.size() < leastSentinels) current.add(each);
+            else each.close();
+        }
+        sentinels = current;
+        if (closed) close();
+        return current;
     }
 
     /** Completes after the poll has counted the reply, with whether there was one. */
@@ -146,6 +171,7 @@ public final class Sentinels implements PrimaryResolver {
 
     @Override
     public void close() {
+        closed = true;
         sentinels.forEach(SentinelConnection::close);
         timers.disarmIfEmpty();
     }

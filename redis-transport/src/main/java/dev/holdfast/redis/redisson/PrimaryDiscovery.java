@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects to a primary that has replicas. It is resolved by asking all Sentinels that the application's client has
- * found, because Redisson believes whichever Sentinel it asks next. Without Sentinels, Redisson's own choice is used.
+ * Connects to a primary that has replicas. It is resolved by asking all Sentinels that the application's client
+ * knows at the time, because Redisson believes whichever Sentinel it asks next. Without Sentinels, Redisson's own choice is used.
  */
 final class PrimaryDiscovery {
 
@@ -37,12 +37,14 @@ final class PrimaryDiscovery {
     }
 
     private static PrimaryResolver resolver(Primary primary, ConnectAttempt attempt, Duration commandTimeout) {
-        List<Supplier<CompletionStage<CommandConnection>>> sentinels = primary.sentinels().stream()
-                .map(address -> sentinel(primary.sentinel(address), commandTimeout))
+        Supplier<List<Supplier<CompletionStage<CommandConnection>>>> current = () -> primary.sentinels().stream()
+                .<Supplier<CompletionStage<CommandConnection>>>map(
+                        address -> new SentinelConnector(primary, address, commandTimeout))
                 .toList();
+        List<Supplier<CompletionStage<CommandConnection>>> sentinels = current.get();
         if (sentinels.isEmpty()) return new RedissonPrimaryResolver(primary);
         String name = sentinelNameOf(primary.address(), sentinels, attempt);
-        if (name != null) return new Sentinels(name, sentinels, TimeSource.system());
+        if (name != null) return new Sentinels(name, current, TimeSource.system());
         LOG.log(
                 System.Logger.Level.WARNING,
                 "No Sentinel knows the primary {0}: the primary is taken from Redisson",
@@ -50,11 +52,16 @@ final class PrimaryDiscovery {
         return new RedissonPrimaryResolver(primary);
     }
 
-    private static Supplier<CompletionStage<CommandConnection>> sentinel(Server sentinel, Duration commandTimeout) {
-        return () -> {
-            RedissonConnection connection = new RedissonConnection(sentinel, commandTimeout, ServerErrors::classify);
+    /** A record, so that the connectors of one Sentinel are equal. */
+    private record SentinelConnector(Primary primary, Address address, Duration commandTimeout)
+            implements Supplier<CompletionStage<CommandConnection>> {
+
+        @Override
+        public CompletionStage<CommandConnection> get() {
+            RedissonConnection connection =
+                    new RedissonConnection(primary.sentinel(address), commandTimeout, ServerErrors::classify);
             return connection.open().thenApply(open -> connection);
-        };
+        }
     }
 
     /**

@@ -112,17 +112,19 @@ final class FakeSentinelGroup {
         final Link toOld = network.add(old.address, old::reply);
         final Link toNext = network.add(next.address, next::reply);
         final List<Link> toSentinels = new ArrayList<>();
+        final List<Supplier<CompletionStage<CommandConnection>>> connectors = new ArrayList<>();
         final PrimaryTransport transport;
         boolean holds = true;
 
         private Client() {
-            List<Supplier<CompletionStage<CommandConnection>>> connectors = new ArrayList<>();
-            for (Sentinel sentinel : sentinels) {
-                toSentinels.add(network.add(sentinel.address, sentinel::reply));
-                connectors.add(() -> network.connect(sentinel.address));
-            }
+            sentinels.forEach(this::add);
             transport = PrimaryTransport.start(
-                    new Sentinels("main", connectors, process), network, FakeNetwork.TIMEOUT, process, Runnable::run);
+                    new Sentinels("main", () -> connectors, process), network, FakeNetwork.TIMEOUT, process, Runnable::run);
+        }
+
+        void add(Sentinel sentinel) {
+            toSentinels.add(network.add(sentinel.address, sentinel::reply));
+            connectors.add(() -> network.connect(sentinel.address));
         }
 
         CompletableFuture<List<String>> grant() {

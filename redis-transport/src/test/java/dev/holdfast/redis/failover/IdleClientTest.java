@@ -195,6 +195,30 @@ class IdleClientTest {
     }
 
     @Test
+    void sentinelsThatWereReplacedAreFollowed() {
+        client.toSentinels.forEach(Link::refuse);
+        client.connectors.clear();
+        for (int number = 21; number <= 23; number++) {
+            FakeSentinelGroup.Sentinel fresh = group.new Sentinel(number);
+            fresh.announce(group.next, 2);
+            client.add(fresh);
+        }
+        group.promote();
+        group.advance(5000);
+        int connections = client.network.openConnections();
+        assertServedBy(group.next, client.grant(), 20);
+        assertThat(client.network.openConnections()).isEqualTo(connections);
+    }
+
+    @Test
+    void sentinelsThatLeftTheListWithoutAReplacementAreStillAsked() {
+        client.connectors.subList(1, 3).clear();
+        group.promote(1, 2);
+        group.advance(5000);
+        assertServedBy(group.next, client.grant(), 20);
+    }
+
+    @Test
     void oneSilentSentinelDelaysOnlyTheFirstOfRareCalls() {
         client.toSentinels.get(2).blackhole();
         assertServedBy(group.old, client.grant(), 200);
