@@ -89,6 +89,13 @@ class TransportFaultTest {
         assertThat(executed()).isEqualTo(3);
     }
 
+    @Test
+    void theFirstCommandOnAnIdleConnectionThatHasDiedIsNotSent() throws InterruptedException {
+        Thread.sleep(6100);
+        proxy.blackhole();
+        assertThat(failure(send())).isInstanceOf(BackendUnavailableException.class);
+    }
+
     @ParameterizedTest
     @EnumSource(Cut.class)
     @DisplayName("each of five commands in flight is executed at most once")

@@ -50,7 +50,13 @@ final class NodeTable {
     private volatile Set<Address> members = Set.of();
     private volatile boolean closed;
 
-    NodeTable(Connector connector, List<Address> seeds, Activity activity, TimeSource time, Duration timeout, Runnable refreshTopology) {
+    NodeTable(
+            Connector connector,
+            List<Address> seeds,
+            Activity activity,
+            TimeSource time,
+            Duration timeout,
+            Runnable refreshTopology) {
         this.connector = connector;
         this.seeds = List.copyOf(seeds);
         this.activity = activity;

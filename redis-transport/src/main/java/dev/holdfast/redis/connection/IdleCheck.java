@@ -68,7 +68,7 @@ public final class IdleCheck {
         Ping ping = earlier == null ? next : earlier;
         CompletionStage<T> outcome = ping.waiting.add(() -> ping.reply.thenCompose(pong -> command.get()));
         if (earlier == null) send(ping);
-        else if (running.get() != ping) ping.waiting.sendAll();
+        else if (!ping.equals(running.get())) ping.waiting.sendAll();
         return outcome;
     }
 

@@ -106,7 +106,8 @@ public final class ServerTransport implements RedisTransport {
     @Override
     public CompletionStage<Waited> evalThenWait(
             Script script, List<String> keys, List<String> args, Copies wanted, Duration timeout) {
-        return toPrimary(script,
+        return toPrimary(
+                script,
                 () -> replicationWaits.run(
                         new ReplicationWaits.ScriptCall(script.text(traits), keys, args, false), wanted, timeout));
     }

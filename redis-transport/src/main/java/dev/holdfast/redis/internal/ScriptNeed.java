@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 
 /** The background checks that the caller of a script needs. Not a method of {@link Script}, which is public API. */
+@SuppressWarnings("ImmutableEnumChecker") // scripts are marked once, when their classes are initialised
 public enum ScriptNeed {
 
     /** The replies come as pub/sub notifications, so that connection is checked for the next seconds. */

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.lock.internal.LeaseHolder;
 import dev.holdfast.lock.testing.VirtualTime;
-import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.testing.FakeNetwork;
 import java.time.Duration;
 import java.util.List;

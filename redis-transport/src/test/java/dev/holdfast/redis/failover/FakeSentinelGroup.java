@@ -119,7 +119,11 @@ final class FakeSentinelGroup {
         private Client() {
             sentinels.forEach(this::add);
             transport = PrimaryTransport.start(
-                    new Sentinels("main", () -> connectors, process), network, FakeNetwork.TIMEOUT, process, Runnable::run);
+                    new Sentinels("main", () -> connectors, process),
+                    network,
+                    FakeNetwork.TIMEOUT,
+                    process,
+                    Runnable::run);
         }
 
         void add(Sentinel sentinel) {
