@@ -12,7 +12,8 @@ import java.util.concurrent.CompletionStage;
 final class RedisIdStore implements IdStore {
 
     /** A clone of this process would repeat the ids of a block. */
-    private static final Script LEASE = ScriptNeed.CLONE_DETECTION.mark(Script.load(RedisIdStore.class, "id_lease.lua"));
+    private static final Script LEASE =
+            ScriptNeed.CLONE_DETECTION.mark(Script.load(RedisIdStore.class, "id_lease.lua"));
 
     private final RedisCounterStore store;
 

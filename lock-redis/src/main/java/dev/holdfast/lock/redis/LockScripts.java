@@ -34,7 +34,8 @@ final class LockScripts {
     static final Script REVOKE_SHARE = upkeep(load("share_revoke.lua"));
     static final Script SCAN = load("name_scan.lua").allowOom().asReading().naming(0, 1);
     static final Script CLIENTS = load("client_list.lua").allowOom().asReading().naming(0, 1);
-    static final Script TELL = ScriptNeed.PUB_SUB.mark(load("client_tell.lua").allowOom().asReading().naming(0, 1));
+    static final Script TELL = ScriptNeed.PUB_SUB.mark(
+            load("client_tell.lua").allowOom().asReading().naming(0, 1));
 
     private LockScripts() {}
 
