@@ -7,6 +7,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * The primary as one Sentinel sees it.
@@ -15,6 +18,21 @@ import java.util.Map;
  *     the view with the greater epoch is newer
  */
 record SentinelView(PrimaryStatus status, long epoch) {
+
+    /** Parses the reply to SENTINEL MASTER. Only during a failover does the address take a second request. */
+    static CompletionStage<SentinelView> read(List<String> master, Supplier<CompletionStage<List<String>>> address) {
+        Map<String, String> fields = fields(master);
+        if (fields.getOrDefault("flags", "").contains("failover"))
+            return address.get().thenApply(reply -> of(master, reply));
+        return CompletableFuture.completedFuture(
+                of(master, List.of(fields.getOrDefault("ip", ""), fields.getOrDefault("port", ""))));
+    }
+
+    private static Map<String, String> fields(List<String> master) {
+        Map<String, String> fields = new HashMap<>();
+        for (int i = 0; i + 1 < master.size(); i += 2) fields.put(master.get(i), master.get(i + 1));
+        return fields;
+    }
 
     /**
      * Parses two replies.
@@ -25,8 +43,7 @@ record SentinelView(PrimaryStatus status, long epoch) {
      * @throws BackendUnavailableException if the replies do not name a primary
      */
     static SentinelView of(List<String> master, List<String> address) {
-        Map<String, String> fields = new HashMap<>();
-        for (int i = 0; i + 1 < master.size(); i += 2) fields.put(master.get(i), master.get(i + 1));
+        Map<String, String> fields = fields(master);
         String flags = fields.getOrDefault("flags", "");
         try {
             long epoch = Long.parseLong(fields.getOrDefault("config-epoch", "0"));

@@ -226,11 +226,10 @@ public final class Sentinels implements PrimaryResolver {
         }
 
         private CompletableFuture<SentinelView> query(CompletableFuture<CommandConnection> connection, String name) {
-            CompletableFuture<SentinelView> view = connection.thenCompose(opened -> {
-                CompletionStage<List<String>> master = opened.command(List.of("SENTINEL", "MASTER", name), true);
-                return master.thenCombine(
-                        opened.command(List.of("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name), true), SentinelView::of);
-            });
+            CompletableFuture<SentinelView> view = connection.thenCompose(opened -> opened.command(
+                            List.of("SENTINEL", "MASTER", name), true)
+                    .thenCompose(master -> SentinelView.read(
+                            master, () -> opened.command(List.of("SENTINEL", "GET-MASTER-ADDR-BY-NAME", name), true))));
             view.whenComplete((answer, failure) -> {
                 if (failure != null || closed) drop(connection);
             });

@@ -77,6 +77,7 @@ final class FakeSentinelGroup {
         private long since = -Duration.ofHours(1).toMillis();
         String flags = "master";
         int polls;
+        int commands;
 
         Sentinel(int number) {
             address = FakeNetwork.address(number);
@@ -90,9 +91,22 @@ final class FakeSentinelGroup {
 
         private List<String> reply(List<String> command) {
             if (command.get(0).equals("PING")) return List.of("PONG");
+            commands++;
             if (!command.get(1).equals("MASTER")) return List.of(primary.address.host(), "" + primary.address.port());
             polls++;
-            return List.of("flags", flags, "role-reported-time", "" + (millis() - since), "config-epoch", "" + epoch);
+            // Until a failover has ended, this reply has the new epoch and the old address.
+            Address named = flags.contains("failover") ? old.address : primary.address;
+            return List.of(
+                    "ip",
+                    named.host(),
+                    "port",
+                    "" + named.port(),
+                    "flags",
+                    flags,
+                    "role-reported-time",
+                    "" + (millis() - since),
+                    "config-epoch",
+                    "" + epoch);
         }
     }
 

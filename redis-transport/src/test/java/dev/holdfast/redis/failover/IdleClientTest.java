@@ -27,7 +27,7 @@ class IdleClientTest {
     void goIdle() {
         client.holds = false;
         group.advance(60_000);
-        group.sentinels.forEach(each -> each.polls = 0);
+        group.sentinels.forEach(each -> each.polls = each.commands = 0);
         group.old.commands = 0;
     }
 
@@ -107,6 +107,14 @@ class IdleClientTest {
         for (int i = 0; i < 20; i++) assertServedBy(group.old, client.grant(), 1000);
         group.advance(10_000);
         assertThat(polls()).isEqualTo(20);
+        assertThat(group.sentinels.get(0).commands).isEqualTo(20);
+    }
+
+    @Test
+    void aFailoverThatIsStillInProgressIsFollowed() {
+        group.promote(0);
+        group.sentinels.get(0).flags = "master,failover_in_progress";
+        assertServedBy(group.next, client.grant(), 1600);
     }
 
     @Test
