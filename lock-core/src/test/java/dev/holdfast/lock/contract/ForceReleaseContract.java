@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.holdfast.lock.DistributedReadWriteLock;
 import dev.holdfast.lock.LeaseLostException;
+import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.LockListener;
 import dev.holdfast.lock.LossCause;
@@ -226,8 +227,10 @@ public abstract class ForceReleaseContract extends Contract {
 
     @Test
     void allPermitsCanBeForceReleased() {
-        PermitLease one = await(peer().semaphore(name, 3, renewed()).acquireAsync(2));
-        PermitLease two = await(peer().semaphore(name, 3, renewed()).acquireAsync(1));
+        // No renewal may overtake the notification.
+        LeaseOptions options = manual().withDuration(leases(30));
+        PermitLease one = await(peer().semaphore(name, 3, options).acquireAsync(2));
+        PermitLease two = await(peer().semaphore(name, 3, options).acquireAsync(1));
         assertThat(forceRelease(Kind.SEMAPHORE)).isTrue();
         assertThat(await(one.whenLost())).isEqualTo(LossCause.REVOKED);
         assertThat(await(two.whenLost())).isEqualTo(LossCause.REVOKED);

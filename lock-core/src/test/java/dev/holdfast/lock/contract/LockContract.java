@@ -99,7 +99,7 @@ public abstract class LockContract extends Contract {
         Peer peer = peer();
         Peer other = peer();
         List<LockLease> leases = new ArrayList<>();
-        for (int i = 0; i < 300; i++) leases.add(peer.take(name + i, renewed()));
+        for (int i = 0; i < 300; i++) leases.add(peer.take(name + i, renewed().withDuration(leases(30))));
         fixture.passes(leases(1.2));
         for (int i = 0; i < 300; i += 7)
             assertThat(other.lock(name + i, renewed()).tryAcquire()).isEmpty();
@@ -119,8 +119,9 @@ public abstract class LockContract extends Contract {
                 name + "é",
                 name + "😀",
                 name + "%");
-        List<LockLease> leases =
-                names.stream().map(each -> peer.take(each, renewed())).toList();
+        List<LockLease> leases = names.stream()
+                .map(each -> peer.take(each, renewed().withDuration(leases(30))))
+                .toList();
         Peer other = peer();
         for (String each : names)
             assertThat(other.lock(each, renewed()).tryAcquire()).isEmpty();

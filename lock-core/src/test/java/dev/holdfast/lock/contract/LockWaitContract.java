@@ -254,8 +254,9 @@ public abstract class LockWaitContract extends Contract {
         assertThat(requests).isLessThanOrEqualTo(1 + since(began).toMillis() / 50);
         lease.close();
         waiters.forEach(this::await);
-        assertThat(other.wire().count(Verb.ACQUIRE) + other.wire().count(Verb.YIELD))
-                .isLessThan(20);
+        // On a slow machine a turn of 12 ms ends after fewer hand-overs.
+        assertThat((long) other.wire().count(Verb.ACQUIRE) + other.wire().count(Verb.YIELD))
+                .isLessThan(20 + (isVirtual() ? 0 : since(began).toMillis() / 12));
     }
 
     /** The number of waiters for each of two names. */

@@ -80,7 +80,7 @@ public final class FaultyStore implements LeaseStore {
 
     private LeaseStore store;
     private final Map<Verb, Fault> faults = new ConcurrentHashMap<>();
-    private final List<Call> calls = new CopyOnWriteArrayList<>();
+    private final Queue<Call> calls = new ConcurrentLinkedQueue<>();
     private final Queue<Runnable> held = new ConcurrentLinkedQueue<>();
     private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
     private final List<GrantListener> listeners = new CopyOnWriteArrayList<>();
