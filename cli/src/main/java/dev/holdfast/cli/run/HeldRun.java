@@ -79,6 +79,8 @@ public final class HeldRun {
     private int run(ProtectedCommand command, int busyCode) throws InterruptedException {
         try (LeaseStore store = connect.get();
                 Locks locks = Locks.builder(store)
+                        // LockRequest reports an outage after this time, and goes on waiting.
+                        .patience(Duration.ofSeconds(2))
                         .application(String.valueOf(Path.of(words.get(0)).getFileName()))
                         .build()) {
             Duration duration = request.options().duration();
