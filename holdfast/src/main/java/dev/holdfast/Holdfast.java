@@ -82,6 +82,8 @@ public class Holdfast implements AutoCloseable {
     private Holdfast(HoldfastFactory.Environment given) {
         this(
                 new Builder(null)
+                        // Applications' tests expect a call to fail in an outage of a few seconds.
+                        .patience(Duration.ofSeconds(2))
                         .tracer(given.tracer())
                         .callbacks(given.callbacks())
                         .application(given.application())

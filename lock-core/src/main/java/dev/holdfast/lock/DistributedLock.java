@@ -34,7 +34,7 @@ import java.util.concurrent.locks.Lock;
  *
  * <p><b>Errors.</b> Every method that acquires fails with {@link BackendUnavailableException} or {@link
  * OutcomeUnknownException} if the store does not answer within the client's {@linkplain
- * Locks.Builder#patience(Duration) patience}, and with {@link IllegalStateException} if the client is closed. The
+ * Locks.Builder#patience(Duration) patience} (longer for a queued caller), and with {@link IllegalStateException} if the client is closed. The
  * caller then holds nothing, and whatever the store may have granted is undone in the background.
  */
 public interface DistributedLock {
@@ -70,7 +70,7 @@ public interface DistributedLock {
 
     /**
      * Acquires the lock if it is free and nobody waits for it. Blocks for one round trip, unless it has to retry
-     * because the store fails.
+     * because the store fails. Behind a holder in this JVM it may block for a second.
      *
      * @return the lease; empty if somebody else holds the lock or waits for it
      */

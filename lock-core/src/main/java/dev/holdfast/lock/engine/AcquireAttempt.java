@@ -202,6 +202,11 @@ final class AcquireAttempt {
         return slowSince != null && answers.isBusy() && client.time.nanos() - slowSince > LONGEST_PAUSE;
     }
 
+    /** Whether it has waited near the front of the queue for over a second, and so depends on notifications. */
+    boolean awaitsNotification() {
+        return answers.wasBusy() && slowSince == null && client.time.nanos() - startedAt() > LONGEST_PAUSE;
+    }
+
     /** For a caller that the store's next reply is to settle: it must not wait for a slow poll. */
     void refresh(List<Runnable> actions) {
         if (inFlight == null && isStale()) askNow(actions);
@@ -311,6 +316,8 @@ final class AcquireAttempt {
             @Nullable Reply reply,
             @Nullable Throwable failure,
             List<Runnable> actions) {
+        // A step that is repeated after an error may have sent the request twice.
+        if (question != inFlight) return;
         inFlight = null;
         if (reply == null || reply instanceof Reply.Granted) mayHold = true;
         if (reply != null) {

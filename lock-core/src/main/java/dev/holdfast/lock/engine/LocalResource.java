@@ -111,11 +111,12 @@ final class LocalResource {
                 waiting.setTimeout(request);
                 if (attempt == null) holder().poll(request.startedAt, actions);
                 actions.add(() -> client.tellLater(listener -> listener.waiting(subject)));
-            } else if (attempt == null && !holder().isRecentlyConfirmed(request.startedAt)) {
+            } else if (attempt == null && (client.isPlain || !holder().isRecentlyConfirmed(request.startedAt))) {
+                // Another program may have deleted the key; that of a plain lock at any time.
                 request.awaitIdle(request.startedAt, StoreLease.POLL_INTERVAL);
                 waiting.add(request);
                 waiting.setTimeout(request);
-                holder().poll(request.startedAt, actions);
+                holder().pollNow(actions);
             } else if (isBusy()) {
                 actions.add(() -> request.result.complete(null));
             } else {
@@ -290,9 +291,10 @@ final class LocalResource {
         return storeLeases.all();
     }
 
-    /** Whether the store has granted a lease that has not ended. For any thread that does not hold the mutex. */
-    boolean hasLeases() {
-        return callUnderMutex(actions -> !storeLeases.isEmpty());
+    /** Whether a lease or a waiter depends on the transport's checks. For any thread that does not hold the mutex. */
+    boolean needsChecks() {
+        return callUnderMutex(actions ->
+                !storeLeases.isEmpty() || (attempt != null && !client.isPlain && attempt.awaitsNotification()));
     }
 
     /** The lease of an exclusive name that is held here. */

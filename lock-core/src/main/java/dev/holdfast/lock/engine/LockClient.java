@@ -479,7 +479,7 @@ public final class LockClient implements GrantListener, LeaseHolder {
     @Override
     public boolean holds(Predicate<String> names) {
         LockClient second = plain;
-        return resources.values().stream().anyMatch(resource -> names.test(resource.name()) && resource.hasLeases())
+        return resources.values().stream().anyMatch(resource -> names.test(resource.name()) && resource.needsChecks())
                 || (second != null && second.holds(names));
     }
 

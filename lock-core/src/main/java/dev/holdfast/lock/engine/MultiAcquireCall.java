@@ -14,6 +14,7 @@ import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.Deadline;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.Mode;
 import dev.holdfast.lock.spi.OwnerId;
 import java.time.Duration;
@@ -187,14 +188,18 @@ public final class MultiAcquireCall {
         List<OwnerId> owners = requests.stream().map(client::nextOwner).toList();
         Duration lease = StoreLease.longest(options);
         AskedAt sent = AskedAt.now(client.time);
-        Futures.ask(() -> client.store.acquireAll(names, owners, lease)).whenComplete((grants, failure) -> {
-            if (failure != null) notTaken(names, owners, sent, Futures.cause(failure));
-            else if (grants.size() == names.size()) taken(requests, owners, grants, sent.plus(lease));
-            // The store says whether a name may only be retained, here or elsewhere. Otherwise a caller that does
-            // not wait must not take some of the names for a moment, and so keep others from them.
-            else if (grants.isEmpty() && Duration.ZERO.equals(wait)) giveUp();
-            else takeOne();
-        });
+        CompletableFuture<?> handled = Futures.ask(() -> client.store.acquireAll(names, owners, lease))
+                .whenComplete((grants, failure) -> {
+                    if (failure != null) notTaken(names, owners, sent, Futures.cause(failure));
+                    else if (grants.size() == names.size()) taken(requests, owners, grants, sent.plus(lease));
+                    // The store says whether a name may only be retained, here or elsewhere. Otherwise a caller that
+                    // does
+                    // not wait must not take some of the names for a moment, and so keep others from them.
+                    else if (grants.isEmpty() && Duration.ZERO.equals(wait)) giveUp();
+                    else takeOne();
+                });
+        // Also if the caller gives up meanwhile.
+        client.releases.expect(handled);
     }
 
     private void taken(List<AcquireRequest> requests, List<OwnerId> owners, List<Long> grants, Deadline deadline) {
@@ -220,12 +225,14 @@ public final class MultiAcquireCall {
                 .mapToObj(i ->
                         RetryingRelease.leaveAgain(client, names.get(i), owners.get(i), StoreLease.longest(options)))
                 .toList();
-        CompletableFuture.allOf(undone.toArray(CompletableFuture<?>[]::new)).thenRun(() -> {
-            boolean unanswered =
-                    undone.stream().anyMatch(each -> each.getNow(ReleaseOutcome.UNKNOWN) == ReleaseOutcome.UNKNOWN);
-            if (unanswered && sent.elapsed(client.time) >= client.patience.toNanos()) fail(failure);
-            else takeOne();
-        });
+        withinTimeout(CompletableFuture.allOf(undone.toArray(CompletableFuture<?>[]::new)))
+                .thenRun(() -> {
+                    boolean unanswered = undone.stream()
+                            .anyMatch(each -> each.getNow(ReleaseOutcome.UNKNOWN) == ReleaseOutcome.UNKNOWN);
+                    boolean isOver = hasOwnTimeout() && Duration.ZERO.equals(left());
+                    if (unanswered && (isOver || sent.elapsed(client.time) >= client.patience.toNanos())) fail(failure);
+                    else takeOne();
+                });
     }
 
     // ---- one name after the other
@@ -251,8 +258,21 @@ public final class MultiAcquireCall {
         AcquireRequest request =
                 new AcquireRequest(client, subjects.get(index), Mode.LOCK, options, patience, thread, false);
         request.trail = trails.get(index);
-        request.hasOwnTimeout = wait != null && !wait.isZero();
+        request.hasOwnTimeout = hasOwnTimeout();
         return request;
+    }
+
+    private boolean hasOwnTimeout() {
+        return wait != null && !wait.isZero();
+    }
+
+    /** Completes the stage of some releases a second after the caller's timeout at the latest. The releases go on. */
+    private CompletableFuture<Void> withinTimeout(CompletableFuture<Void> released) {
+        Duration left = left();
+        if (left == null || !hasOwnTimeout() || released.isDone()) return released;
+        TimerQueue.Timer timer =
+                client.timers.at(client.time.nanos() + left.plusSeconds(1).toNanos(), () -> released.complete(null));
+        return released.thenRun(() -> client.timers.cancel(timer));
     }
 
     /** The remaining wait; null for ever, zero for a caller that does not wait. */
@@ -298,7 +318,7 @@ public final class MultiAcquireCall {
 
     private void giveUp() {
         tellRefused(Refusal.BUSY);
-        giveBack().thenRun(() -> result.complete(Optional.empty()));
+        withinTimeout(giveBack()).thenRun(() -> result.complete(Optional.empty()));
     }
 
     private void fail(Throwable failure) {

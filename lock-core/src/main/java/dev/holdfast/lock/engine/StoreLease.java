@@ -121,6 +121,9 @@ final class StoreLease implements Runnable {
     /** When the first renewal since the last reply or failure was sent; null if there is none. */
     private @Nullable AskedAt unanswered;
 
+    /** How often the holder has shortened the lease. A renewal from before that must not extend the deadline. */
+    private int shortenings;
+
     /** Whether no caller ever received it. The minimum hold does not apply then. */
     private boolean unused;
 
@@ -204,13 +207,15 @@ final class StoreLease implements Runnable {
 
     /** A local caller has begun to wait: revalidates the lease as soon as its last confirmation is a second old. */
     void poll(long now, List<Runnable> actions) {
-        if (unanswered != null) return;
-        if (!isRecentlyConfirmed(now)) {
-            revalidate(now, actions);
-            actions.add(client.renewals::send);
-        } else if (timer.due() - confirmedAt > POLL_INTERVAL) {
+        if (!isRecentlyConfirmed(now)) pollNow(actions);
+        else if (unanswered == null && timer.due() - confirmedAt > POLL_INTERVAL)
             setRenewalTimer(confirmedAt + POLL_INTERVAL);
-        }
+    }
+
+    void pollNow(List<Runnable> actions) {
+        if (unanswered != null) return;
+        revalidate(client.time.nanos(), actions);
+        actions.add(client.renewals::send);
     }
 
     void end() {
@@ -426,10 +431,13 @@ final class StoreLease implements Runnable {
 
     /** A renewal never shortens a lease. The deadline moves first, because the store may execute this without a reply. */
     private void shorten(Duration ttl, CompletableFuture<Void> done, List<Runnable> actions) {
+        shortenings++;
         setDeadline(AskedAt.now(client.time).plus(ttl));
         setTimer(end, 0);
         actions.add(() -> Futures.ask(() -> client.store.leaveAfter(resource.name(), owner, ttl))
                 .whenComplete((held, failure) -> {
+                    if (Boolean.FALSE.equals(held))
+                        resource.runUnderMutex(after -> resource.lose(this, LossCause.REFUSED, after));
                     if (Boolean.TRUE.equals(held)) done.complete(null);
                     else done.completeExceptionally(failure == null ? refusal() : Futures.cause(failure));
                 }));
@@ -456,12 +464,14 @@ final class StoreLease implements Runnable {
         AskedAt sent = AskedAt.now(client.time);
         LeaseStore.Renewal request = new LeaseStore.Renewal(resource.name(), owner, renewing.lease);
         if (unanswered == null) unanswered = sent;
+        int shortened = shortenings;
         setRenewalTimer(sent.nanos() + options.duration().toNanos() / 10);
         actions.add(() -> client.renewals.add(
                 request,
                 (held, failure) -> resource.runUnderMutex(after -> {
                     resource.loseExpired(after);
-                    if (!ended) renewed(sent, renewing, held, failure, after);
+                    if (shortened != shortenings) unanswered = null;
+                    else if (!ended) renewed(sent, renewing, held, failure, after);
                     if (renewing.settle != null)
                         renewing.settle.accept(Boolean.FALSE.equals(held) ? refusal() : failure, after);
                 })));

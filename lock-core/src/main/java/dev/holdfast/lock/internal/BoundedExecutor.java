@@ -40,8 +40,13 @@ public final class BoundedExecutor implements Executor {
     @Override
     public void execute(Runnable task) {
         tasks.addLast(task);
-        workers.add(() -> run(tasks.pollFirst()));
-        checkLater();
+        try {
+            workers.add(() -> run(tasks.pollFirst()));
+            checkLater();
+        } catch (RuntimeException | Error e) {
+            // The caller runs a rejected task elsewhere, so it must not run here too.
+            if (tasks.removeLastOccurrence(task)) throw e;
+        }
     }
 
     private void checkLater() {

@@ -119,9 +119,12 @@ public final class TimerQueue {
 
     /** Runs a task after a short pause, as when something has failed. */
     public void soon(Runnable task) {
+        // One timer for all attempts: a failed attempt may have set it, and the task must not run twice.
+        Timer timer = null;
         for (int attempt = 1; ; attempt++) {
             try {
-                setOnce(new Timer(task), time.nanos() + PAUSE, 0);
+                if (timer == null) timer = new Timer(task);
+                setOnce(timer, time.nanos() + PAUSE, 0);
                 return;
             } catch (Error e) {
                 Headroom.awaitHeap(attempt, e);

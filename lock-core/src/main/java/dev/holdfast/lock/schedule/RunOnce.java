@@ -72,7 +72,7 @@ public final class RunOnce {
     }
 
     /**
-     * Runs the task on this thread, unless another node has the lock. Blocks for one round trip before the run and one
+     * Runs the task on this thread, unless another node has the lock. Unless Redis fails, blocks for one round trip before the run and one
      * after it.
      *
      * @param <T> the type of the result

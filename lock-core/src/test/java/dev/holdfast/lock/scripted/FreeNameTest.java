@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.LossCause;
+import dev.holdfast.lock.internal.EngineLease;
 import dev.holdfast.lock.scripted.ScriptedStore.Question;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** A name that nobody uses any more does not stay blocked for a lease. */
@@ -87,6 +89,37 @@ class FreeNameTest extends Scripted {
         store.next("acquire").granted(6);
         assertThat(got(next).isHeld()).isTrue();
         assertThat(isLost(lease, LossCause.REFUSED)).isTrue();
+    }
+
+    @Test
+    void aRenewalInFlightDoesNotUndoAShorterTtl() {
+        LockLease lease = held(HOUR, 5);
+        lease.renewAsync();
+        Question inFlight = store.next("renew");
+        CompletableFuture<Void> shortened =
+                CompletableFuture.runAsync(() -> ((EngineLease) lease).expireAfter(Duration.ofSeconds(5)));
+        Awaitility.await().until(() -> shortened.isDone() || store.all.size() == 3);
+        inFlight.is(true);
+        store.all.get(2).is(true);
+        shortened.join();
+        assertThat(lease.remaining()).isLessThan(Duration.ofSeconds(5));
+    }
+
+    @Test
+    void aWaiterNearTheFrontKeepsTheTransportsChecksRunning() {
+        var unused = acquire(AUTOMATIC);
+        store.next("acquire").busy(1, LEASE);
+        assertThat(store.client().holds(name -> true)).isFalse();
+        after(millis(1100));
+        assertThat(store.client().holds(name -> true)).isTrue();
+    }
+
+    @Test
+    void aCallForSeveralLocksEndsSoonAfterItsTimeoutInAnOutage() {
+        var both = locks.all("a", "b").tryAcquireAsync(Duration.ofSeconds(1));
+        store.next("acquireAll").unknown();
+        after(Duration.ofSeconds(2));
+        assertThat(both.toCompletableFuture()).isCompletedExceptionally();
     }
 
     @Test

@@ -66,10 +66,18 @@ public final class IdleCheck {
         Ping next = new Ping(new CompletableFuture<>(), new DelayedCommands());
         Ping earlier = running.compareAndExchange(null, next);
         Ping ping = earlier == null ? next : earlier;
-        CompletionStage<T> outcome = ping.waiting.add(() -> ping.reply.thenCompose(pong -> command.get()));
-        if (earlier == null) send(ping);
-        else if (!ping.equals(running.get())) ping.waiting.sendAll();
-        return outcome;
+        try {
+            CompletionStage<T> outcome = ping.waiting.add(() -> ping.reply.thenCompose(pong -> command.get()));
+            if (earlier == null) send(ping);
+            else if (!ping.equals(running.get())) ping.waiting.sendAll();
+            return outcome;
+        } catch (RuntimeException | Error e) {
+            // Otherwise all later scripts would wait for this PING.
+            running.compareAndSet(ping, null);
+            ping.reply.completeExceptionally(notSent("the PING could not be sent", e));
+            ping.waiting.sendAll();
+            throw e;
+        }
     }
 
     /** Fails the waiting commands as not sent, because they belong to another server now. */

@@ -1,10 +1,9 @@
 package dev.holdfast.redis.internal;
 
-import dev.holdfast.redis.Script;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 
-/** The background checks that the caller of a script needs. Not a method of {@link Script}, which is public API. */
+/** The background checks that the caller of a script needs. Not a method of {@code Script}, which is public API and depends on this package. */
 @SuppressWarnings("ImmutableEnumChecker") // scripts are marked once, when their classes are initialised
 public enum ScriptNeed {
 
@@ -14,14 +13,15 @@ public enum ScriptNeed {
     /** The caller uses the result without further commands, so a clone of its process must soon find its connection broken. */
     CLONE_DETECTION;
 
-    private final Set<Script> scripts = new CopyOnWriteArraySet<>();
+    private final Set<Object> scripts = new CopyOnWriteArraySet<>();
 
     /**
      * {@return the same script, which has this need from now on}
      *
+     * @param <S> {@code Script}
      * @param script a constant; copies of it are not marked
      */
-    public Script mark(Script script) {
+    public <S> S mark(S script) {
         scripts.add(script);
         return script;
     }
@@ -31,7 +31,7 @@ public enum ScriptNeed {
      *
      * @param script any script
      */
-    public boolean isMarked(Script script) {
+    public boolean isMarked(Object script) {
         return scripts.contains(script);
     }
 }

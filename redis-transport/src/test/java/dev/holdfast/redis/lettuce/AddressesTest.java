@@ -127,7 +127,7 @@ class AddressesTest {
         assertThat(uri.getVerifyMode()).isEqualTo(SslVerifyMode.CA);
         assertThat(read("redis://localhost?timeout=300").get(0).getTimeout()).isEqualTo(Duration.ofMillis(300));
         assertThat(read("redis://localhost?timeout=&clientName=").get(0).getTimeout())
-                .isEqualTo(Duration.ofSeconds(2));
+                .isEqualTo(Duration.ofSeconds(3));
     }
 
     @ParameterizedTest
