@@ -1,6 +1,7 @@
 package dev.holdfast.lock.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.holdfast.lock.internal.TimerQueue.Timer;
 import dev.holdfast.lock.spi.Subscription;
@@ -149,7 +150,8 @@ class TimerQueueTest {
             timers.at(time.nanos() + 10 * MILLI, () -> fired.add("first"));
             timers.at(time.nanos() + 400 * MILLI, () -> fired.add("second"));
             failures.set(i);
-            after(1000);
+            // JUnit would end the whole run on an OutOfMemoryError.
+            assertThatCode(() -> after(1000)).doesNotThrowAnyException();
             assertThat(fired).as(i + " failures").containsExactly("first", "second");
         }
     }
