@@ -12,7 +12,6 @@ import dev.holdfast.lock.internal.AskedAt;
 import dev.holdfast.lock.internal.Backoff;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
-import dev.holdfast.lock.internal.PlainLeaseStore;
 import dev.holdfast.lock.internal.SlowPolling;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.Kind;
@@ -280,9 +279,9 @@ final class AcquireAttempt {
         // SET NX reports "busy" also to the holder itself, which would wait until its own lease has expired.
         if (client.isPlain && mayHold)
             return client.store
-                    .renew(resource.name(), id, lease)
-                    .thenCompose(held -> held
-                            ? CompletableFuture.completedFuture(PlainLeaseStore.GRANTED)
+                    .convert(resource.name(), id, id, lease)
+                    .thenCompose(reply -> reply instanceof Reply.Granted
+                            ? CompletableFuture.completedFuture(reply)
                             : client.store.acquire(resource.name(), id, lease, waited));
         return queue && !waited.isZero()
                 ? client.store.acquire(resource.name(), id, lease, waited)

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletionStage;
 public abstract class PlainLeaseStore implements LeaseStore {
 
     /** The reply to every grant: plain locks do not number them. */
-    public static final Reply GRANTED = new Reply.Granted(1);
+    private static final Reply GRANTED = new Reply.Granted(1);
 
     private static final long SHORTEST_PAUSE = Duration.ofMillis(1).toNanos();
     private static final long LONGEST_PAUSE = Duration.ofMillis(100).toNanos();
@@ -32,6 +32,11 @@ public abstract class PlainLeaseStore implements LeaseStore {
 
     /** {@code SET key owner NX PX lease}; completes with whether the key was set. */
     protected abstract CompletionStage<Boolean> setIfAbsent(String key, OwnerId owner, Duration lease);
+
+    /** As {@link #renew}, but with the command timeout of an acquisition, because a caller waits for it. */
+    protected CompletionStage<Boolean> confirm(String key, OwnerId owner, Duration lease) {
+        return renew(key, owner, lease);
+    }
 
     @Override
     public final CompletionStage<Reply> acquire(String key, OwnerId owner, Duration lease, boolean queue) {
@@ -56,9 +61,11 @@ public abstract class PlainLeaseStore implements LeaseStore {
         return new Reply.Busy(0, Duration.ofNanos(pause - pause / 2 * jitter / 1024));
     }
 
+    /** Only of an owner into itself. That confirms a grant: {@code SET NX} reports "busy" to the holder too. */
     @Override
     public final CompletionStage<Reply> convert(String key, OwnerId owner, OwnerId next, Duration lease) {
-        return CompletableFuture.failedFuture(unsupported());
+        if (!next.equals(owner)) return CompletableFuture.failedFuture(unsupported());
+        return confirm(key, owner, lease).thenApply(held -> held ? GRANTED : new Reply.NotHolder());
     }
 
     @Override

@@ -16,7 +16,8 @@ import java.util.concurrent.CompletionStage;
 final class RedisPlainStore extends PlainLeaseStore {
 
     private static final Script ACQUIRE = load("plain_acquire.lua").orCommand("SET");
-    private static final Script RENEW = load("plain_renew.lua").allowOom().asRenewal();
+    private static final Script CONFIRM = load("plain_renew.lua").allowOom();
+    private static final Script RENEW = CONFIRM.asRenewal();
     private static final Script LEAVE = load("plain_leave.lua").allowOom().asUpkeep();
 
     private final RedisLeaseStore store;
@@ -33,6 +34,11 @@ final class RedisPlainStore extends PlainLeaseStore {
     protected CompletionStage<Boolean> setIfAbsent(String key, OwnerId owner, Duration lease) {
         return store.runAlone(ACQUIRE, List.of(key), List.of(owner.text(), "NX", "PX", millis(lease)))
                 .thenApply(reply -> reply.get(0).equals("OK"));
+    }
+
+    @Override
+    protected CompletionStage<Boolean> confirm(String key, OwnerId owner, Duration lease) {
+        return asHolder(CONFIRM, key, owner, lease);
     }
 
     @Override

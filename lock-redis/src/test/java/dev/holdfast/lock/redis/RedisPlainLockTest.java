@@ -15,6 +15,7 @@ import dev.holdfast.lock.PlainLock;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.redis.NamespacedTransport;
 import dev.holdfast.redis.RedisTransport;
+import dev.holdfast.redis.Script;
 import dev.holdfast.redis.jedis.JedisTransport;
 import dev.holdfast.redis.lettuce.LettuceTransport;
 import dev.holdfast.redis.testing.ClientLibrary;
@@ -25,11 +26,13 @@ import dev.holdfast.redis.testing.Monitor;
 import dev.holdfast.redis.testing.RedisServer;
 import dev.holdfast.redis.testing.SecurityPage;
 import dev.holdfast.redis.testing.SentinelServers;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -159,6 +162,30 @@ class RedisPlainLockTest {
         CompletableFuture<Lease> caller = lock.acquireAsync().toCompletableFuture();
         await().until(() -> server.command("EXISTS", KEY).equals("1"));
         proxy.cut(Cut.RST);
+        proxy.pass();
+        assertThat(caller.join().release()).isEqualTo(ReleaseOutcome.RELEASED);
+    }
+
+    /** A renewal has no command timeout, so the caller would hang with the server. */
+    @Test
+    void aCallerWhoseReplyIsLostWaitsForNoRenewal() throws InterruptedException {
+        FaultProxy proxy = closing(new FaultProxy(server));
+        List<Script> sent = new CopyOnWriteArrayList<>();
+        RedisTransport real = closing(ClientLibrary.chosen().connect(proxy.uri()));
+        PlainLock lock = client((RedisTransport) Proxy.newProxyInstance(
+                        getClass().getClassLoader(), new Class<?>[] {RedisTransport.class}, (self, method, args) -> {
+                            if (args != null && args[0] instanceof Script script) sent.add(script);
+                            return method.invoke(real, args);
+                        }))
+                .plainLock(KEY)
+                .withOptions(HOUR);
+        lock.acquire().close();
+        proxy.refuse();
+        proxy.cut(Cut.RST);
+        sent.clear();
+        CompletableFuture<Lease> caller = lock.acquireAsync().toCompletableFuture();
+        await().until(() -> sent.size() > 1);
+        assertThat(sent).noneMatch(Script::isRenewal);
         proxy.pass();
         assertThat(caller.join().release()).isEqualTo(ReleaseOutcome.RELEASED);
     }
