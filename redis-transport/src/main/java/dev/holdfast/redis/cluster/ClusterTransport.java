@@ -204,6 +204,7 @@ public final class ClusterTransport implements RedisTransport {
 
     private void check() {
         nodes.pollEvictions();
+        refresher.queryAfterLastRelease();
         // Always the same node: it takes two timeouts in a row to drop a connection.
         if (activity.detectsClones())
             nodes.primaries().stream().findFirst().ifPresent(node -> node.command(List.of("PING")));

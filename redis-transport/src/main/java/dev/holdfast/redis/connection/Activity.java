@@ -26,12 +26,16 @@ public final class Activity {
 
     private static final long LINGER = Duration.ofSeconds(5).toNanos();
 
+    /** Longer than from the promotion of a replica until the Sentinels or the other nodes know of it. */
+    private static final long FAILOVER_KNOWN = Duration.ofSeconds(2).toNanos();
+
     private record Subscriber(Runnable resumed, LeaseHolder holder) {}
 
     private final TimeSource time;
     private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
     private final AtomicLong reconnects = new AtomicLong();
     private volatile long lastCommand;
+    private volatile long lastCheckDue;
     private volatile long activeUntil;
     private volatile boolean detectsClones;
 
@@ -39,12 +43,14 @@ public final class Activity {
     public Activity(TimeSource time) {
         this.time = time;
         this.lastCommand = time.nanos();
+        this.lastCheckDue = time.nanos();
         this.activeUntil = time.nanos();
     }
 
     /** Counts a command of a caller. */
     public void commandSent(Script script) {
         lastCommand = time.nanos();
+        if (script.isUpkeep()) lastCheckDue = lastCommand + FAILOVER_KNOWN;
         if (ScriptNeed.PUB_SUB.isMarked(script)) linger();
         if (ScriptNeed.CLONE_DETECTION.isMarked(script)) detectsClones = true;
     }
@@ -91,6 +97,17 @@ public final class Activity {
     /** Whether the background checks have to run. */
     public boolean isActive() {
         return time.nanos() - activeUntil < 0 || holds(name -> true);
+    }
+
+    /**
+     * Whether it is time to ask once more who the primary is. One that was being replaced may have acknowledged the last
+     * releases, which then have to be repeated.
+     *
+     * @param askedAt when that was last asked
+     */
+    public boolean needsLastCheck(long askedAt) {
+        long due = lastCheckDue;
+        return time.nanos() - due >= 0 && askedAt - due < 0;
     }
 
     /** Whether a caller {@linkplain ScriptNeed#CLONE_DETECTION needs} a {@code PING} every 2 s. */

@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * known to be replaced, and no server that reports itself as a replica is ever used. The server in use is asked for
  * its role as often.
  *
- * <p>An {@linkplain Activity idle} transport does not poll while it is connected to a healthy primary. Its next command waits
+ * <p>An {@linkplain Activity idle} transport with a healthy primary polls once after its last release. Its next command waits
  * for one poll.
  *
  * <p>Limit: a primary that is partitioned from its replicas, but not from this client, accepts writes that are lost
@@ -319,6 +319,7 @@ public final class PrimaryTransport implements RedisTransport {
         boolean failingOver = troubled || !connectionStatus().connected();
         if (!firstTraits.isDone()
                 || activity.isActive()
+                || activity.needsLastCheck(lastResolvedNanos)
                 || (failingOver && time.nanos() - lastResolvedNanos >= IDLE_FAILOVER_INTERVAL)) {
             resolve();
         } else {

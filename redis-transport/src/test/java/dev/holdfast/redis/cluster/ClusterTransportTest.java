@@ -125,6 +125,21 @@ class ClusterTransportTest {
                 .isEqualTo(total(node -> node.topologyQueries) - queries);
     }
 
+    /** The client then repeats its releases, which the old primary has acknowledged in vain. */
+    @Test
+    void aFailoverRightAfterTheLastReleaseIsFollowed() {
+        cluster.advance(10_000);
+        var release = cluster.transport.evalsha(
+                Script.of("release", "return {}").asUpkeep(), List.of(FakeCluster.keyOf(0)), List.of());
+        cluster.advance(100);
+        assertThat(release).isCompletedWithValue(List.of(first.address.toString()));
+        cluster.move(0, cluster.spare, cluster.nodes);
+        cluster.advance(5000);
+        int received = first.received;
+        assertServedBy(cluster.spare, 0);
+        assertThat(first.received).as("no redirection").isEqualTo(received);
+    }
+
     @Test
     void anIdleClientFollowsAFailoverOfASilentPrimary() {
         first.link.blackhole();

@@ -35,6 +35,12 @@ class IdleClientTest {
         return group.sentinels.get(0).polls;
     }
 
+    private CompletableFuture<List<String>> release() {
+        return client.transport
+                .evalsha(FakeSentinelGroup.GRANT.asUpkeep(), List.of("key"), List.of("release"))
+                .toCompletableFuture();
+    }
+
     private void assertServedBy(FakeSentinelGroup.Server server, CompletableFuture<List<String>> call, long millis) {
         group.advance(millis);
         assertThat(call).isCompletedWithValue(List.of(server.address.toString()));
@@ -55,12 +61,26 @@ class IdleClientTest {
         assertThat(polls()).isEqualTo(1);
     }
 
+    /** The reconnect makes the client repeat its releases, which the old primary has acknowledged in vain. */
+    @Test
+    void aSwitchOverThatIsAnnouncedAfterTheLastReleaseIsFollowed() {
+        assertServedBy(group.old, release(), 1500);
+        group.promote(0, 1, 2);
+        group.advance(1500);
+        assertThat(client.toNext.subscriptions()).isEqualTo(1);
+    }
+
+    @Test
+    void aReleaseEverySecondCostsOnePollAndTheLastOneTwo() {
+        for (int i = 0; i < 20; i++) assertServedBy(group.old, release(), 1000);
+        group.advance(60_000);
+        assertThat(polls()).isEqualTo(21);
+    }
+
     @Test
     void callsThatWaitForThePollAndThePingKeepTheirOrder() {
         var unusedGrant = client.grant();
-        Script release = FakeSentinelGroup.GRANT.asUpkeep();
-        var released = client.transport.evalsha(release, List.of("key"), List.of("release"));
-        assertServedBy(group.old, released.toCompletableFuture(), 6);
+        assertServedBy(group.old, release(), 6);
         assertThat(group.old.executed).extracting(Execution::what).containsExactly("grant", "release");
     }
 
