@@ -25,12 +25,12 @@ import java.lang.annotation.Target;
  *   <tr><td>503</td><td>if Redis is unavailable</td></tr>
  * </table>
  *
- * <p>A key is free again only if the method never began, or threw; a failed future, {@code Mono} or commit counts as thrown. So
- * the work must be undone when it throws, as by a transaction. Whatever the method returns is stored, with any status. A client
- * that disconnects stops nothing.
+ * <p>A key is free again only if the method never began, or threw without a transaction having committed; a failed future,
+ * {@code Mono} or commit counts as thrown. So the work must be undone when it throws, as by a rollback. Whatever the method
+ * returns is stored, with any status. A client that disconnects stops nothing.
  *
- * <p>A replay is sent after interceptors and method security have admitted the caller. Each application, HTTP method, path,
- * principal and {@linkplain #scope() scope} has keys of its own.
+ * <p>A replay is sent after interceptors and Spring Security have admitted the caller; no other aspect sees it. Each application,
+ * HTTP method, path, principal and {@linkplain #scope() scope} has keys of its own.
  *
  * <p>If an instance crashes, or is paused for 30 s, while the method runs, a retry runs it again. If that does harm, the resource
  * has to recognise the retry: see {@link dev.holdfast.lock.fence.JdbcOnceGate}.

@@ -1,16 +1,21 @@
 package dev.holdfast.spring.boot;
 
 import dev.holdfast.spring.BusyException;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
-import org.springframework.context.annotation.Bean;
 import org.springframework.http.HttpStatus;
+import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ExceptionHandler;
-import org.springframework.web.bind.annotation.ResponseStatus;
 
-/** What a web client gets while others hold a lock: 409, and not 500. Handlers of the application come first. */
+/**
+ * What a web client gets while others hold a lock: 409, and not 500. Handlers of the application come first. There is no
+ * {@code @ResponseStatus} here, which springdoc would publish for every operation.
+ */
 @AutoConfiguration
 @ConditionalOnWebApplication
 @ConditionalOnClass(ControllerAdvice.class)
@@ -19,21 +24,23 @@ final class HoldfastWebAutoConfiguration {
     /** Created by Spring. */
     HoldfastWebAutoConfiguration() {}
 
-    @Bean
-    BusyResponse holdfastBusyResponse() {
-        return new BusyResponse();
-    }
-
-    /**
-     * Not an annotation of the exception itself: the compiler would warn all who use that and have no web application.
-     */
-    @ControllerAdvice
-    static final class BusyResponse {
-
-        private BusyResponse() {}
+    @ControllerAdvice(name = "holdfastBusyResponse")
+    @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+    static final class ServletBusyResponse implements AopInfrastructureBean {
 
         @ExceptionHandler(BusyException.class)
-        @ResponseStatus(code = HttpStatus.CONFLICT, reason = "Somebody else is at work on this. Try again later.")
-        void busy() {}
+        void busy(HttpServletResponse response) throws IOException {
+            response.sendError(HttpStatus.CONFLICT.value(), "Somebody else is at work on this. Try again later.");
+        }
+    }
+
+    @ControllerAdvice(name = "holdfastBusyResponse")
+    @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
+    static final class ReactiveBusyResponse implements AopInfrastructureBean {
+
+        @ExceptionHandler(BusyException.class)
+        ResponseEntity<Void> busy() {
+            return ResponseEntity.status(HttpStatus.CONFLICT).build();
+        }
     }
 }

@@ -2,17 +2,19 @@ package dev.holdfast.spring.web;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
+import static java.util.concurrent.CompletableFuture.failedFuture;
 
 import dev.holdfast.counter.idempotency.IdempotencyGuard;
 import dev.holdfast.counter.idempotency.StillRunningException;
 import dev.holdfast.lock.HoldfastException;
 import dev.holdfast.lock.internal.Futures;
 import java.lang.System.Logger.Level;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,18 +22,16 @@ import org.jspecify.annotations.Nullable;
  * invocation alone, never from the HTTP status.
  *
  * <pre>
- *  begin ─┬─> CLAIMED ──enter──> BEGUN ──end──> STORED     the response, whatever it is
- *         │    │   ^────threw─────┘
- *         │    └──end──> RELEASED                          the next request runs the method
- *         └─> REFUSED ──enter──> INTERCEPTED               a replay or a problem replaces the response
+ *  begin ─┬─> CLAIMED ──enter──> BEGUN <──enter, threw──> FAILED
+ *         │                        └───────committed────────┴──> COMMITTED
+ *         └─> REFUSED ──enter──> INTERCEPTED
  * </pre>
+ *
+ * <p>{@link #end} stores the response in BEGUN and COMMITTED, frees the key in CLAIMED and FAILED, and replaces the response with
+ * a replay or a problem in INTERCEPTED.
  *
  * <p>The key is claimed before the invocation, because a synchronous method in WebFlux cannot wait for Redis. But a replay is
  * sent only to a caller who gets as far as {@link #enter}, past interceptors and method security.
- *
- * <p>Each request claims two keys. The <b>scoped key</b> decides. The <b>legacy key</b> is the one that older versions use,
- * without application and scope: their entries there are replayed, and they find a copy of ours. So a retry may cross a
- * rolling deployment in both directions. A copy without its scoped entry belongs to another application or scope.
  */
 final class Attempt {
 
@@ -40,56 +40,75 @@ final class Attempt {
     private enum State {
         CLAIMED,
         BEGUN,
-        STORED,
-        RELEASED,
+        FAILED,
+        COMMITTED,
         REFUSED,
-        INTERCEPTED
+        INTERCEPTED,
+        ENDED
     }
 
-    private final AtomicReference<State> state;
-    private final Optional<StoredResponse> refusal;
-    private final List<Claim> claims;
+    private final AtomicReference<State> state = new AtomicReference<>(State.CLAIMED);
+    private final String fingerprint;
+    private volatile Optional<StoredResponse> refusal = Optional.empty();
 
-    private Attempt(@Nullable StoredResponse refusal, List<Claim> claims) {
-        this.state = new AtomicReference<>(refusal == null ? State.CLAIMED : State.REFUSED);
-        this.refusal = Optional.ofNullable(refusal);
-        this.claims = claims;
+    /** The guard renews the claim until this completes. */
+    private final CompletableFuture<String> outcome = new CompletableFuture<>();
+
+    /** What the key holds in the end. */
+    private final CompletableFuture<String> entry = new CompletableFuture<>();
+
+    private Attempt(String fingerprint) {
+        this.fingerprint = fingerprint;
     }
 
     static Attempt refused(Problem problem) {
-        return new Attempt(problem.response(), List.of());
+        return new Attempt("").refuse(problem.response());
     }
 
-    /** Claims the keys, or finds out why not. The caller must {@link #end} the attempt. */
+    private Attempt refuse(StoredResponse response) {
+        refusal = Optional.of(response);
+        state.set(State.REFUSED);
+        return this;
+    }
+
+    /**
+     * Claims the key, or finds out why not. The caller must {@link #end} the attempt.
+     *
+     * @param earlier looks for the response that an older version gave to this request
+     */
     static CompletableFuture<Attempt> begin(
-            IdempotencyGuard<String> guard, String key, String legacyKey, Fingerprint fingerprint) {
-        Claim scoped = new Claim(guard, key, fingerprint.value(), false);
-        CompletableFuture<Attempt> decided = scoped.acquired
-                .thenCompose(acquired -> acquired
-                        ? withLegacy(scoped, new Claim(guard, legacyKey, fingerprint.legacy(), true))
-                        : completedFuture(new Attempt(scoped.replay(), List.of())))
-                .exceptionally(Attempt::notClaimed);
-        return decided.handle((attempt, failure) -> failure == null && !attempt.isRefused())
-                .thenCompose(claimed -> claimed ? completedFuture(true) : scoped.release())
-                .thenCompose(done -> decided);
+            IdempotencyGuard<String> guard,
+            String key,
+            String fingerprint,
+            Supplier<CompletionStage<Optional<StoredResponse>>> earlier) {
+        Attempt attempt = new Attempt(fingerprint);
+        CompletableFuture<Boolean> claimed = new CompletableFuture<>();
+        Futures.forward(
+                Futures.ask(() -> guard.onceAsync(key, () -> {
+                    claimed.complete(true);
+                    return attempt.outcome;
+                })),
+                attempt.entry);
+        Futures.forward(attempt.entry.thenApply(text -> false), claimed);
+        return claimed.thenCompose(mine -> mine ? earlier.get() : attempt.entry.thenApply(attempt::replay))
+                .exceptionally(failure -> Optional.of(notClaimed(failure).response()))
+                .exceptionallyCompose(bug -> attempt.release().thenCompose(done -> failedFuture(bug)))
+                .thenCompose(refusal -> refusal.isEmpty()
+                        ? completedFuture(attempt)
+                        : attempt.release().thenApply(done -> attempt.refuse(refusal.get())));
     }
 
-    private static CompletableFuture<Attempt> withLegacy(Claim scoped, Claim legacy) {
-        return legacy.acquired.thenApply(acquired -> {
-            if (acquired) return new Attempt(null, List.of(scoped, legacy));
-            String entry = legacy.entry.join();
-            if (entry != null && StoredResponse.isLegacyCopy(entry)) return new Attempt(null, List.of(scoped));
-            return new Attempt(legacy.replay(), List.of());
-        });
+    private Optional<StoredResponse> replay(@Nullable String text) {
+        return Optional.of(StoredResponse.replay(text, fingerprint, StoredResponse::unescape));
     }
 
-    private static Attempt notClaimed(Throwable failure) {
+    private static Problem notClaimed(Throwable failure) {
         Throwable cause = Futures.cause(failure);
-        if (cause instanceof StillRunningException) return refused(Problem.RUNNING);
+        if (cause instanceof StillRunningException) return Problem.RUNNING;
         if (!(cause instanceof HoldfastException))
             throw new IllegalStateException("cannot claim an Idempotency-Key", cause);
         LOG.log(Level.WARNING, "A request was refused because its Idempotency-Key could not be claimed", cause);
-        return refused(Problem.UNAVAILABLE);
+        return Problem.UNAVAILABLE;
     }
 
     boolean isRefused() {
@@ -103,17 +122,22 @@ final class Attempt {
 
     /** The method is about to run, or to run again for a retry advice. Returns whether it may. */
     boolean enter() {
-        return state.updateAndGet(now -> switch (now) {
-                    case CLAIMED -> State.BEGUN;
-                    case REFUSED -> State.INTERCEPTED;
-                    default -> now;
-                })
-                == State.BEGUN;
+        State next = state.updateAndGet(now -> switch (now) {
+            case CLAIMED, FAILED -> State.BEGUN;
+            case REFUSED -> State.INTERCEPTED;
+            default -> now;
+        });
+        return next == State.BEGUN || next == State.COMMITTED;
     }
 
     /** The method threw, or its asynchronous result failed. */
     void threw() {
-        state.compareAndSet(State.BEGUN, State.CLAIMED);
+        state.compareAndSet(State.BEGUN, State.FAILED);
+    }
+
+    /** A transaction was committed. If the method has begun, no exception frees the key any more. */
+    void committed() {
+        state.updateAndGet(now -> now == State.BEGUN || now == State.FAILED ? State.COMMITTED : now);
     }
 
     /**
@@ -122,26 +146,34 @@ final class Attempt {
      * @return what to send in place of this response, if anything
      */
     CompletableFuture<Optional<StoredResponse>> end(StoredResponse response) {
-        State before = state.getAndUpdate(now -> switch (now) {
-            case CLAIMED -> State.RELEASED;
-            case BEGUN -> State.STORED;
-            default -> now;
-        });
-        return switch (before) {
-            case BEGUN -> store(response);
-            case CLAIMED ->
-                CompletableFuture.allOf(claims.stream().map(Claim::release).toArray(CompletableFuture<?>[]::new))
-                        .thenApply(released -> Optional.empty());
+        return switch (state.getAndUpdate(now -> now == State.INTERCEPTED ? now : State.ENDED)) {
+            case BEGUN, COMMITTED -> store(response);
+            case CLAIMED, FAILED -> release();
             case INTERCEPTED -> completedFuture(refusal);
             default -> completedFuture(Optional.empty());
         };
     }
 
+    private CompletableFuture<Optional<StoredResponse>> release() {
+        outcome.completeExceptionally(new CancellationException("the method did not run, or threw"));
+        return entry.handle((text, failure) -> Optional.empty());
+    }
+
+    /** Completes with another instance's response if that was stored first, as after a long pause of this one. */
     private CompletableFuture<Optional<StoredResponse>> store(StoredResponse response) {
-        return claims.stream()
-                .map(claim -> claim.store(response))
-                .reduce((scoped, legacy) -> scoped.thenCombine(legacy, (first, second) -> first.or(() -> second)))
-                .orElseThrow();
+        String whole = response.encode(fingerprint);
+        String own = whole.getBytes(UTF_8).length <= IdempotencyGuard.MAX_BYTES
+                ? whole
+                : tooLarge().encode(fingerprint);
+        outcome.complete(own);
+        return entry.thenApply(text -> own.equals(text) ? Optional.<StoredResponse>empty() : replay(text))
+                .exceptionally(failure -> {
+                    LOG.log(
+                            Level.WARNING,
+                            "The response to a request with an Idempotency-Key was not stored: a retry may run it again",
+                            Futures.cause(failure));
+                    return Optional.empty();
+                });
     }
 
     /** What is stored in place of a response that is too large. */
@@ -150,64 +182,5 @@ final class Attempt {
                 Level.WARNING,
                 "The response to a request with an Idempotency-Key is too large to store: a retry gets 409");
         return Problem.NO_RESPONSE.response();
-    }
-
-    /** One key in Redis. The guard renews the claim until {@link #outcome} completes. */
-    private static final class Claim {
-
-        private final String fingerprint;
-        private final boolean legacy;
-
-        /** False if the key has an entry already. */
-        private final CompletableFuture<Boolean> acquired = new CompletableFuture<>();
-
-        private final CompletableFuture<String> outcome = new CompletableFuture<>();
-
-        /** What the key holds in the end. Older versions store null if they have no response. */
-        private final CompletableFuture<@Nullable String> entry;
-
-        Claim(IdempotencyGuard<String> guard, String key, String fingerprint, boolean legacy) {
-            this.fingerprint = fingerprint;
-            this.legacy = legacy;
-            entry = Futures.ask(() -> guard.onceAsync(key, () -> {
-                        acquired.complete(true);
-                        return outcome;
-                    }))
-                    .<@Nullable String>thenApply(text -> text);
-            Futures.forward(entry.thenApply(text -> false), acquired);
-        }
-
-        StoredResponse replay() {
-            String text = entry.join();
-            if (text == null) return Problem.NO_RESPONSE.response();
-            if (!StoredResponse.fingerprint(text).equals(fingerprint)) return Problem.OTHER_REQUEST.response();
-            return (legacy ? StoredResponse.decodeLegacy(text) : StoredResponse.decode(text)).replayed();
-        }
-
-        CompletableFuture<Boolean> release() {
-            outcome.completeExceptionally(new CancellationException("the method did not run, or threw"));
-            return entry.handle((text, failure) -> true);
-        }
-
-        /** Completes with another instance's response if that was stored first, as after a long pause of this one. */
-        CompletableFuture<Optional<StoredResponse>> store(StoredResponse response) {
-            String whole = encode(response);
-            boolean fits = whole.getBytes(UTF_8).length <= IdempotencyGuard.MAX_BYTES;
-            String own = fits ? whole : encode(legacy ? Problem.NO_RESPONSE.response() : tooLarge());
-            outcome.complete(own);
-            return entry.thenApply(text ->
-                            legacy || own.equals(text) ? Optional.<StoredResponse>empty() : Optional.of(replay()))
-                    .exceptionally(failure -> {
-                        LOG.log(
-                                Level.WARNING,
-                                "The response to a request with an Idempotency-Key was not stored: a retry may run it again",
-                                Futures.cause(failure));
-                        return Optional.empty();
-                    });
-        }
-
-        private String encode(StoredResponse response) {
-            return legacy ? response.encodeLegacyCopy(fingerprint) : response.encode(fingerprint);
-        }
     }
 }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.Ordered;
 import org.springframework.http.codec.ServerCodecConfigurer;
@@ -19,7 +20,7 @@ import org.springframework.web.server.ServerWebExchange;
 import reactor.core.publisher.Mono;
 
 /** Begins the attempts of WebFlux: after CORS and all filters, and before the application's own adapter. */
-final class FluxAdapter implements HandlerAdapter, Ordered {
+final class FluxAdapter implements HandlerAdapter, Ordered, AopInfrastructureBean {
 
     private final Handlers handlers;
     private final Supplier<List<HandlerAdapter>> others;
@@ -41,13 +42,14 @@ final class FluxAdapter implements HandlerAdapter, Ordered {
 
     @Override
     public boolean supports(Object handler) {
-        return handlers.of(handler).isPresent();
+        return handler instanceof HandlerMethod method
+                && handlers.of(method.getMethod()).isPresent();
     }
 
     @Override
     public Mono<HandlerResult> handle(ServerWebExchange exchange, Object handler) {
-        Terms terms = handlers.of(handler).orElseThrow();
         HandlerMethod method = (HandlerMethod) handler;
+        Terms terms = handlers.of(method.getMethod()).orElseThrow();
         List<String> lines = new ArrayList<>();
         exchange.getRequest().getHeaders().forEach((name, values) -> {
             // The iteration of some servers has the name once for each line.
@@ -86,15 +88,14 @@ final class FluxAdapter implements HandlerAdapter, Ordered {
     /** The handler's arguments fail for the same reason, so the client gets the application's own error. */
     private Mono<HandlerResult> unreadable(
             Throwable failure, ServerWebExchange exchange, RecordedFluxResponse response, HandlerMethod handler) {
-        if (!HandlerProxy.isPossible(handler)) return Mono.error(failure);
+        if (!StandIn.isPossible(handler)) return Mono.error(failure);
         return response.record(() -> CompletableFuture.completedFuture(Attempt.refused(Problem.UNREADABLE)))
                 .flatMap(attempt -> invoke(attempt, exchange, handler));
     }
 
     private Mono<HandlerResult> invoke(Attempt attempt, ServerWebExchange exchange, HandlerMethod handler) {
-        if (HandlerProxy.isPossible(handler))
-            return Mono.fromCallable(() -> HandlerProxy.reportingTo(attempt, handler))
-                    .flatMap(proxied -> next(exchange, proxied))
+        if (StandIn.isPossible(handler))
+            return next(exchange, new StandIn(handler, new HandlerCall(attempt, handler.getMethod())))
                     .onErrorComplete(failure -> attempt.isIntercepted());
         if (!attempt.enter()) return Mono.empty();
         // Without a proxy the result tells what happened: it is the method's own, or that of an exception handler.
@@ -104,7 +105,7 @@ final class FluxAdapter implements HandlerAdapter, Ordered {
                 attempt.threw();
                 return result;
             }
-            Object value = AsyncResults.observed(result.getReturnValue(), attempt::enter, failure -> attempt.threw());
+            Object value = AsyncResults.observed(result.getReturnValue(), attempt);
             HandlerResult observed =
                     new HandlerResult(source, value, result.getReturnTypeSource(), result.getBindingContext());
             return result.getExceptionHandler() == null

@@ -1,11 +1,13 @@
 package dev.holdfast.spring.web;
 
 import dev.holdfast.lock.internal.AsyncLog;
+import dev.holdfast.spring.RateLimited;
 import dev.holdfast.spring.RateLimitedException;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -22,9 +24,10 @@ import org.springframework.web.reactive.result.method.annotation.RequestMappingH
 
 /**
  * Sends the 429 of WebFlux before a catch-all handler gets the exception. WebFlux has no extension point ahead of a controller's
- * own exception handlers, so this fills the private cache in which it looks them up. The controllers themselves stay untouched.
+ * own exception handlers, so this fills the private cache in which it looks them up, but only if some bean has a
+ * {@link RateLimited} method. The controllers themselves stay untouched.
  */
-final class FluxRateLimitResolver implements SmartInitializingSingleton {
+final class FluxRateLimitResolver implements SmartInitializingSingleton, AopInfrastructureBean {
 
     private static final System.Logger LOG = AsyncLog.of("dev.holdfast.spring");
     private static final ExceptionHandlerMethodResolver REFUSAL =
@@ -40,6 +43,8 @@ final class FluxRateLimitResolver implements SmartInitializingSingleton {
 
     @Override
     public void afterSingletonsInstantiated() {
+        if (Handlers.types(beans).stream()
+                .allMatch(type -> Handlers.methodsWith(RateLimited.class, type).isEmpty())) return;
         List<Class<?>> controllers = beans.getBeanProvider(RequestMappingHandlerMapping.class).stream()
                 .flatMap(mapping -> mapping.getHandlerMethods().values().stream())
                 .<Class<?>>map(HandlerMethod::getBeanType)

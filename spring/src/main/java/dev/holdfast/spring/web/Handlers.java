@@ -2,26 +2,28 @@ package dev.holdfast.spring.web;
 
 import dev.holdfast.Holdfast;
 import dev.holdfast.counter.Codec;
+import dev.holdfast.counter.Counters;
 import dev.holdfast.counter.idempotency.IdempotencyGuard;
 import dev.holdfast.counter.idempotency.IdempotencyOptions;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.spring.Idempotent;
 import java.lang.System.Logger.Level;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.time.Duration;
-import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
-import org.springframework.core.BridgeMethodResolver;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -29,11 +31,15 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.env.Environment;
 import org.springframework.format.annotation.DurationFormat;
 import org.springframework.format.datetime.standard.DurationFormatterUtils;
+import org.springframework.stereotype.Controller;
 import org.springframework.util.ClassUtils;
-import org.springframework.web.method.HandlerMethod;
+import org.springframework.util.ReflectionUtils.MethodFilter;
+import org.springframework.util.function.SingletonSupplier;
+import org.springframework.web.bind.annotation.RequestMapping;
+import org.springframework.web.service.annotation.HttpExchange;
 
 /** Reads the annotations of handlers. At start a wrong one fails, and one without effect is logged. */
-final class Handlers implements SmartInitializingSingleton {
+final class Handlers implements SmartInitializingSingleton, AopInfrastructureBean {
 
     private static final System.Logger LOG = System.getLogger("dev.holdfast.spring");
 
@@ -43,20 +49,20 @@ final class Handlers implements SmartInitializingSingleton {
 
     private final ListableBeanFactory beans;
     private final Environment environment;
-    private final Supplier<Collection<HandlerMethod>> all;
     private final Map<Method, Optional<Terms>> terms = new ConcurrentHashMap<>();
-    private final Set<Method> annotated = ConcurrentHashMap.newKeySet();
+    private final Supplier<Boolean> declared = SingletonSupplier.of(this::readAll);
 
-    Handlers(ListableBeanFactory beans, Environment environment, Supplier<Collection<HandlerMethod>> all) {
+    /** Also set by a handler that is no bean, or is mapped later. */
+    private volatile boolean used;
+
+    Handlers(ListableBeanFactory beans, Environment environment) {
         this.beans = beans;
         this.environment = environment;
-        this.all = all;
     }
 
-    /** Empty if the handler is not {@link Idempotent}. */
-    Optional<Terms> of(Object handler) {
-        if (!(handler instanceof HandlerMethod method)) return Optional.empty();
-        return terms.computeIfAbsent(method.getMethod(), absent -> {
+    /** Empty if the method is not {@link Idempotent}. */
+    Optional<Terms> of(Method handler) {
+        return terms.computeIfAbsent(handler, absent -> {
             try {
                 return Optional.ofNullable(AnnotatedElementUtils.findMergedAnnotation(absent, Idempotent.class))
                         .map(found -> read(absent, found));
@@ -66,14 +72,9 @@ final class Handlers implements SmartInitializingSingleton {
         });
     }
 
-    /** For a handler that was looked up before. */
-    boolean isIdempotent(@Nullable Method method) {
-        return method != null && annotated.contains(method);
-    }
-
     /** Whether the application uses the annotation at all. */
     boolean exist() {
-        return !annotated.isEmpty();
+        return declared.get() || used;
     }
 
     private Terms read(Method method, Idempotent found) {
@@ -83,12 +84,14 @@ final class Handlers implements SmartInitializingSingleton {
         IdempotencyOptions options = IdempotencyOptions.defaults()
                 .withTtl(duration(environment.resolveRequiredPlaceholders(found.keptFor())))
                 .withWaitLimit(Duration.ZERO);
-        annotated.add(BridgeMethodResolver.findBridgedMethod(method));
+        Counters counters = beans.getBean(Holdfast.class).counters();
+        used = true;
         return new Terms(
                 found.required(),
                 application(),
                 new KeyScope(environment.resolveRequiredPlaceholders(found.scope()), beans),
-                IdempotencyGuard.on(beans.getBean(Holdfast.class).counters(), Codec.text(), options));
+                IdempotencyGuard.on(counters, Codec.text(), options),
+                counters);
     }
 
     private String application() {
@@ -123,29 +126,49 @@ final class Handlers implements SmartInitializingSingleton {
 
     @Override
     public void afterSingletonsInstantiated() {
-        all.get().forEach(this::of);
-        for (String name : beans.getBeanDefinitionNames()) {
-            Class<?> type = type(name);
-            if (type == null || !AnnotationUtils.isCandidateClass(type, Idempotent.class)) continue;
-            for (Method method : MethodIntrospector.selectMethods(ClassUtils.getUserClass(type), Handlers::isAnnotated))
-                if (!terms.containsKey(method))
+        exist();
+    }
+
+    private boolean readAll() {
+        for (Class<?> type : types(beans))
+            for (Method method : methodsWith(Idempotent.class, type))
+                if (isMapped(method, type)) of(method);
+                else
                     LOG.log(
                             Level.WARNING,
                             "@Idempotent on {0} has no effect: the method handles no web requests. Use an IdempotencyGuard.",
                             method);
-        }
+        return used;
     }
 
-    private static boolean isAnnotated(Method method) {
-        return AnnotatedElementUtils.hasAnnotation(method, Idempotent.class);
+    private static boolean isMapped(Method method, Class<?> type) {
+        return AnnotatedElementUtils.hasAnnotation(type, Controller.class)
+                && (AnnotatedElementUtils.hasAnnotation(method, RequestMapping.class)
+                        || AnnotatedElementUtils.hasAnnotation(method, HttpExchange.class));
     }
 
-    private @Nullable Class<?> type(String bean) {
+    /** The classes of all beans. Creates none of them. */
+    static Set<Class<?>> types(ListableBeanFactory beans) {
+        Set<Class<?>> types = new LinkedHashSet<>();
+        for (String name : BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, Object.class, true, false))
+            try {
+                Class<?> type = beans.getType(name, false);
+                if (type != null) types.add(ClassUtils.getUserClass(type));
+            } catch (BeansException | IllegalStateException | LinkageError e) {
+                LOG.log(Level.DEBUG, "The type of the bean '" + name + "' cannot be resolved", e);
+            }
+        return types;
+    }
+
+    /** Empty for a class whose methods need a missing library: such a bean may never be created. */
+    static Set<Method> methodsWith(Class<? extends Annotation> annotation, Class<?> type) {
+        if (!AnnotationUtils.isCandidateClass(type, annotation)) return Set.of();
+        MethodFilter annotated = method -> AnnotatedElementUtils.hasAnnotation(method, annotation);
         try {
-            return beans.getType(bean, false);
-        } catch (BeansException | IllegalStateException | LinkageError e) {
-            LOG.log(Level.DEBUG, "The type of the bean '" + bean + "' cannot be looked at", e);
-            return null;
+            return MethodIntrospector.selectMethods(type, annotated);
+        } catch (IllegalStateException | LinkageError e) {
+            LOG.log(Level.DEBUG, "The methods of " + type + " cannot be resolved", e);
+            return Set.of();
         }
     }
 }

@@ -2,8 +2,6 @@ package dev.holdfast.spring.web;
 
 import dev.holdfast.Holdfast;
 import dev.holdfast.spring.boot.HoldfastAutoConfiguration;
-import java.util.Collection;
-import java.util.stream.Stream;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -15,10 +13,13 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 import org.springframework.http.codec.ServerCodecConfigurer;
+import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.web.bind.annotation.ControllerAdvice;
-import org.springframework.web.method.HandlerMethod;
 
-/** Makes {@link dev.holdfast.spring.Idempotent} work in web applications, and sends the statuses of rate limits. */
+/**
+ * Makes {@link dev.holdfast.spring.Idempotent} work in web applications, and sends the statuses of rate limits. The beans are
+ * marked as AOP infrastructure, so that no aspect of the application applies to them.
+ */
 @AutoConfiguration(after = HoldfastAutoConfiguration.class)
 @ConditionalOnBean(Holdfast.class)
 final class IdempotentAutoConfiguration {
@@ -29,7 +30,17 @@ final class IdempotentAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnWebApplication
     @ConditionalOnClass(ControllerAdvice.class)
-    static class Refusals {
+    static class Common {
+
+        @Bean
+        static Handlers holdfastIdempotentHandlers(ListableBeanFactory beans, Environment environment) {
+            return new Handlers(beans, environment);
+        }
+
+        @Bean
+        static IdempotentAdvice holdfastIdempotentAdvice() {
+            return new IdempotentAdvice();
+        }
 
         @Bean
         static RateLimitResponse holdfastRateLimitResponse(ApplicationContext context) {
@@ -43,22 +54,20 @@ final class IdempotentAutoConfiguration {
     }
 
     @Configuration(proxyBeanMethods = false)
+    @ConditionalOnWebApplication
+    @ConditionalOnClass({ControllerAdvice.class, TransactionExecutionListener.class})
+    static class Transactions {
+
+        @Bean
+        static Commits holdfastIdempotentCommits(ObjectProvider<Handlers> handlers) {
+            return new Commits(handlers);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
     @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
     @ConditionalOnClass(org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping.class)
     static class Mvc {
-
-        @Bean
-        static Handlers holdfastIdempotentHandlers(
-                ListableBeanFactory beans,
-                Environment environment,
-                ObjectProvider<org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping>
-                        mappings) {
-            return new Handlers(
-                    beans,
-                    environment,
-                    () -> all(mappings.stream()
-                            .map(each -> each.getHandlerMethods().values())));
-        }
 
         @Bean
         static IdempotentFilter holdfastIdempotentFilter(Handlers handlers) {
@@ -83,19 +92,6 @@ final class IdempotentAutoConfiguration {
     static class WebFlux {
 
         @Bean
-        static Handlers holdfastIdempotentHandlers(
-                ListableBeanFactory beans,
-                Environment environment,
-                ObjectProvider<org.springframework.web.reactive.result.method.annotation.RequestMappingHandlerMapping>
-                        mappings) {
-            return new Handlers(
-                    beans,
-                    environment,
-                    () -> all(mappings.stream()
-                            .map(each -> each.getHandlerMethods().values())));
-        }
-
-        @Bean
         static IdempotentWebFilter holdfastIdempotentWebFilter(Handlers handlers) {
             return new IdempotentWebFilter(handlers);
         }
@@ -112,9 +108,5 @@ final class IdempotentAutoConfiguration {
         static FluxRateLimitResolver holdfastRateLimitResolver(RateLimitResponse advice, ListableBeanFactory beans) {
             return new FluxRateLimitResolver(advice, beans);
         }
-    }
-
-    private static Collection<HandlerMethod> all(Stream<Collection<HandlerMethod>> mappings) {
-        return mappings.flatMap(Collection::stream).toList();
     }
 }

@@ -6,6 +6,7 @@ import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.core.Ordered;
 import org.springframework.web.filter.OncePerRequestFilter;
 
@@ -13,7 +14,7 @@ import org.springframework.web.filter.OncePerRequestFilter;
  * Wraps each servlet request that has a key, since it may be forwarded to an idempotent handler, and ends its attempt. The
  * wrappers pass everything through until {@link MvcAdapter} begins one.
  */
-final class IdempotentFilter extends OncePerRequestFilter implements Ordered {
+final class IdempotentFilter extends OncePerRequestFilter implements Ordered, AopInfrastructureBean {
 
     private final Handlers handlers;
 

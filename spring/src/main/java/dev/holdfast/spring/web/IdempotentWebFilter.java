@@ -1,5 +1,6 @@
 package dev.holdfast.spring.web;
 
+import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.core.Ordered;
 import org.springframework.web.server.ServerWebExchange;
 import org.springframework.web.server.WebFilter;
@@ -12,7 +13,7 @@ import reactor.core.publisher.Mono;
  * Decorates the response to each WebFlux request that has a key, and ends the attempt that {@link FluxAdapter} may begin. From
  * the claim on, a client that disconnects cancels nothing: its retry gets the response.
  */
-final class IdempotentWebFilter implements WebFilter, Ordered {
+final class IdempotentWebFilter implements WebFilter, Ordered, AopInfrastructureBean {
 
     private final Handlers handlers;
 

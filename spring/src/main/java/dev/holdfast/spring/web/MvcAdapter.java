@@ -4,7 +4,6 @@ import dev.holdfast.lock.internal.Futures;
 import jakarta.servlet.RequestDispatcher;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import java.lang.reflect.Method;
 import java.security.Principal;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,6 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.core.MethodParameter;
@@ -36,14 +36,12 @@ import org.springframework.web.servlet.ModelAndView;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerAdapter;
 
 /** Begins the attempts of Spring MVC: after CORS and the interceptors, and before the application's own adapter. */
-final class MvcAdapter implements HandlerAdapter, Ordered, SmartInitializingSingleton {
+final class MvcAdapter implements HandlerAdapter, Ordered, SmartInitializingSingleton, AopInfrastructureBean {
 
     /** Holds the attempt until a method without a proxy has returned. */
     private static final String UNPROXIED = MvcAdapter.class.getName() + ".unproxied";
 
-    private static final String ATTEMPT = MvcAdapter.class.getName() + ".attempt";
-
-    private record Begun(Attempt attempt, Method method) {}
+    private static final String CALL = HandlerCall.class.getName();
 
     /** Set if only the asynchronous dispatch can tell how the work ended, as for a {@code DeferredResult}. */
     private static final String DEFERRED = MvcAdapter.class.getName() + ".deferred";
@@ -67,6 +65,7 @@ final class MvcAdapter implements HandlerAdapter, Ordered, SmartInitializingSing
         others = adapters.orderedStream()
                 .filter(each -> !(each instanceof MvcAdapter))
                 .toList();
+        if (!handlers.exist()) return;
         for (HandlerAdapter each : others)
             if (each instanceof RequestMappingHandlerAdapter adapter && adapter.getReturnValueHandlers() != null) {
                 List<HandlerMethodReturnValueHandler> all = new ArrayList<>(adapter.getReturnValueHandlers());
@@ -77,7 +76,8 @@ final class MvcAdapter implements HandlerAdapter, Ordered, SmartInitializingSing
 
     @Override
     public boolean supports(Object handler) {
-        return handlers.of(handler).isPresent();
+        return handler instanceof HandlerMethod method
+                && handlers.of(method.getMethod()).isPresent();
     }
 
     @Override
@@ -87,16 +87,16 @@ final class MvcAdapter implements HandlerAdapter, Ordered, SmartInitializingSing
                 .filter(each -> each.supports(handler))
                 .findFirst()
                 .orElseThrow();
+        HandlerMethod method = (HandlerMethod) handler;
         WebAsyncManager async = WebAsyncUtils.getAsyncManager(request);
         if (async.hasConcurrentResult()) {
             if (async.getConcurrentResult() instanceof Throwable
                     && request.getAttribute(DEFERRED) != null
-                    && request.getAttribute(ATTEMPT) instanceof Begun begun
-                    && begun.method().equals(((HandlerMethod) handler).getMethod()))
-                begun.attempt().threw();
+                    && request.getAttribute(CALL) instanceof HandlerCall call
+                    && call.method().equals(method.getMethod())) call.attempt().threw();
             return next.handle(request, response, handler);
         }
-        Terms terms = handlers.of(handler).orElseThrow();
+        Terms terms = handlers.of(method.getMethod()).orElseThrow();
         List<String> lines = Collections.list(request.getHeaders(IdempotencyKey.HEADER));
         if (IdempotencyKey.isAbsent(lines))
             return terms.required() ? refuse(Problem.NO_KEY, response) : next.handle(request, response, handler);
@@ -108,18 +108,19 @@ final class MvcAdapter implements HandlerAdapter, Ordered, SmartInitializingSing
                     "@Idempotent on " + handler + ": the request did not pass the filter holdfastIdempotentFilter");
         // A forward from another idempotent handler belongs to that one's attempt.
         if (recorded.response().hasAttempt()) return next.handle(request, response, handler);
-        HandlerMethod method = (HandlerMethod) handler;
         Fingerprint body = recorded.fingerprint(request, method);
         if (body == null) return refuse(Problem.TOO_LARGE, response);
         Attempt attempt = Futures.join(terms.begin(key, describe(request), body));
         recorded.response().record(attempt);
-        request.setAttribute(ATTEMPT, new Begun(attempt, method.getMethod()));
+        HandlerCall call = new HandlerCall(attempt, method.getMethod());
+        request.setAttribute(CALL, call);
         try {
-            if (HandlerProxy.isPossible(method))
-                return next.handle(request, response, HandlerProxy.reportingTo(attempt, method));
-            if (!attempt.enter()) return null;
-            request.setAttribute(UNPROXIED, attempt);
-            return next.handle(request, response, method);
+            boolean intercepted = StandIn.isPossible(method);
+            if (!intercepted && !attempt.enter()) return null;
+            if (!intercepted) request.setAttribute(UNPROXIED, attempt);
+            Object target =
+                    intercepted && !IdempotentAdvice.isOn(method.getBean()) ? new StandIn(method, call) : method;
+            return call.asCurrent(() -> next.handle(request, response, target));
         } catch (Throwable e) {
             if (attempt.isIntercepted()) return null;
             if (request.getAttribute(UNPROXIED) != null) attempt.threw();
@@ -160,7 +161,7 @@ final class MvcAdapter implements HandlerAdapter, Ordered, SmartInitializingSing
 
         @Override
         public boolean supportsReturnType(MethodParameter type) {
-            return handlers.isIdempotent(type.getMethod());
+            return type.getMethod() != null && handlers.of(type.getMethod()).isPresent();
         }
 
         @Override
@@ -170,7 +171,7 @@ final class MvcAdapter implements HandlerAdapter, Ordered, SmartInitializingSing
             Object result = value;
             if (request.getAttribute(UNPROXIED, RequestAttributes.SCOPE_REQUEST) instanceof Attempt attempt) {
                 request.removeAttribute(UNPROXIED, RequestAttributes.SCOPE_REQUEST);
-                result = AsyncResults.observed(value, attempt::enter, failure -> attempt.threw());
+                result = AsyncResults.observed(value, attempt);
             }
             if (value instanceof DeferredResult
                     || value instanceof Callable

@@ -4,13 +4,14 @@ import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.HoldfastException;
 import dev.holdfast.lock.OutcomeUnknownException;
 import java.lang.System.Logger.Level;
+import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 
 /** Makes 503 of an outage of Redis that the application does not handle. */
 @ControllerAdvice
-final class OutageResponse {
+final class OutageResponse implements AopInfrastructureBean {
 
     private static final System.Logger LOG = System.getLogger("dev.holdfast.spring");
 

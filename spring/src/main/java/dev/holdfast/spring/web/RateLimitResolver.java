@@ -5,13 +5,14 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.core.Ordered;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.HandlerExceptionResolver;
 import org.springframework.web.servlet.ModelAndView;
 
 /** Sends the 429 of Spring MVC before a controller's own catch-all handler gets the exception. */
-final class RateLimitResolver implements HandlerExceptionResolver, Ordered {
+final class RateLimitResolver implements HandlerExceptionResolver, Ordered, AopInfrastructureBean {
 
     private final RateLimitResponse advice;
 

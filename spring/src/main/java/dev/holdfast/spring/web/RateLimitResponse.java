@@ -5,6 +5,7 @@ import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.context.ApplicationContext;
 import org.springframework.core.Ordered;
 import org.springframework.http.ResponseEntity;
@@ -19,7 +20,7 @@ import org.springframework.web.method.annotation.ExceptionHandlerMethodResolver;
  * exception. A controller's own handlers come before all advice, so each web stack also has a step ahead of them.
  */
 @ControllerAdvice
-final class RateLimitResponse implements Ordered {
+final class RateLimitResponse implements Ordered, AopInfrastructureBean {
 
     private final ApplicationContext context;
     private final Map<Class<?>, Boolean> naming = new ConcurrentHashMap<>();

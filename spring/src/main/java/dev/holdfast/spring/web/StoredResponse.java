@@ -14,13 +14,13 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A complete response: what is stored, what is replayed, and what a refusal consists of.
  *
  * <p>Stored as lines: the request's fingerprint, the status, {@code name:value} for each header, an empty line, and the body.
- * Under the scoped key header values are URL-encoded. Under the {@linkplain Attempt legacy key} they are not, because older
- * versions read them there; a plus sign before the status, which those ignore, marks the entry as a copy.
+ * Header values are URL-encoded, except in {@linkplain Terms unscoped} entries.
  *
  * @param headers one entry for each value
  * @param body in Base64
@@ -61,12 +61,6 @@ record StoredResponse(int status, List<Header> headers, String body) {
         return Base64.getDecoder().decode(body);
     }
 
-    StoredResponse replayed() {
-        List<Header> marked = new ArrayList<>(headers);
-        marked.add(new Header("Idempotent-Replayed", "true"));
-        return new StoredResponse(status, marked, body);
-    }
-
     /** Sets the first value of each header, and adds the others. Line breaks become spaces, as Tomcat sends them. */
     void headers(BiConsumer<String, String> set, BiConsumer<String, String> add) {
         Set<String> names = new HashSet<>();
@@ -79,43 +73,36 @@ record StoredResponse(int status, List<Header> headers, String body) {
     }
 
     String encode(String fingerprint) {
-        return encode(fingerprint, "", value -> URLEncoder.encode(value, UTF_8));
-    }
-
-    String encodeLegacyCopy(String fingerprint) {
-        return encode(fingerprint, "+", StoredResponse::oneLine);
-    }
-
-    private String encode(String fingerprint, String mark, UnaryOperator<String> escape) {
-        StringBuilder text = new StringBuilder(fingerprint + '\n' + mark + status + '\n');
-        for (Header header : headers) text.append(header.name + ':' + escape.apply(header.value) + '\n');
+        StringBuilder text = new StringBuilder(fingerprint + '\n' + status + '\n');
+        for (Header header : headers) text.append(header.name + ':' + URLEncoder.encode(header.value, UTF_8) + '\n');
         return text.append('\n').append(body).toString();
     }
 
-    static boolean isLegacyCopy(String text) {
-        return text.startsWith("+", text.indexOf('\n') + 1);
+    static String unescape(String value) {
+        return URLDecoder.decode(value, UTF_8);
     }
 
-    static String fingerprint(String text) {
-        return text.substring(0, text.indexOf('\n'));
+    /** Whether an unscoped entry only duplicates a scoped one. A plus sign before the status marks it. */
+    static boolean isCopy(@Nullable String entry) {
+        return entry != null && entry.startsWith("+", entry.indexOf('\n') + 1);
     }
 
-    static StoredResponse decode(String text) {
-        return decode(text, value -> URLDecoder.decode(value, UTF_8));
-    }
-
-    /** A line that is no header is what older versions made of a line break in a value, and is dropped. */
-    static StoredResponse decodeLegacy(String text) {
-        return decode(text, value -> value);
-    }
-
-    private static StoredResponse decode(String text, UnaryOperator<String> unescape) {
-        List<String> lines = List.of(text.split("\n", -1));
+    /**
+     * What a request with this fingerprint gets for a stored entry. A line that is no header is what older versions made of a
+     * line break in a value, and is dropped.
+     *
+     * @param entry null if an older version had no response to store
+     */
+    static StoredResponse replay(@Nullable String entry, String fingerprint, UnaryOperator<String> unescape) {
+        if (entry == null) return Problem.NO_RESPONSE.response();
+        List<String> lines = List.of(entry.split("\n", -1));
+        if (!lines.get(0).equals(fingerprint)) return Problem.OTHER_REQUEST.response();
         List<Header> headers = new ArrayList<>();
         for (String line : lines.subList(2, lines.size() - 1)) {
             String name = line.substring(0, Math.max(0, line.indexOf(':')));
             if (isStored(name)) headers.add(new Header(name, unescape.apply(line.substring(name.length() + 1))));
         }
+        headers.add(new Header("Idempotent-Replayed", "true"));
         return new StoredResponse(Integer.parseInt(lines.get(1)), headers, lines.get(lines.size() - 1));
     }
 }

@@ -1,18 +1,24 @@
 package dev.holdfast.spring.web;
 
+import dev.holdfast.counter.Counters;
 import dev.holdfast.counter.idempotency.IdempotencyGuard;
+import dev.holdfast.counter.spi.ClaimStore;
+import dev.holdfast.counter.spi.Steps;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the annotation of one handler asks for, and how its keys are formed.
+ * What the annotation of one handler asks for, and how its keys are formed. Older versions used an unscoped key, without
+ * application and scope: it is read, but never claimed.
  *
  * @param application keeps the keys of applications on one Redis apart
  */
-record Terms(boolean required, String application, KeyScope scope, IdempotencyGuard<String> guard) {
+record Terms(boolean required, String application, KeyScope scope, IdempotencyGuard<String> guard, Counters counters) {
 
     /**
      * What both web stacks know of a request.
@@ -38,7 +44,23 @@ record Terms(boolean required, String application, KeyScope scope, IdempotencyGu
                 Fingerprint.digest(String.join("\n", request.method(), target, request.user(), key.legacy()));
         // ISO 8859-1 maps each byte to a character of its own, whatever the client's encoding is.
         String query = Fingerprint.ofFields(Fingerprint.fields(request.query(), StandardCharsets.ISO_8859_1));
-        Fingerprint whole = new Fingerprint(Fingerprint.ofAll(List.of(query, body.value())), body.legacy());
-        return Attempt.begin(guard, "http:scoped:" + name, "http:" + legacyName, whole);
+        String fingerprint = Fingerprint.ofAll(List.of(query, body.value()));
+        return Attempt.begin(
+                guard, "http:scoped:" + name, fingerprint, () -> unscoped("http:" + legacyName, body.legacy()));
+    }
+
+    /** Asks the store, because the guard's lookup does not show a claim. A copy may be another application's or scope's. */
+    private CompletionStage<Optional<StoredResponse>> unscoped(String key, String fingerprint) {
+        Steps steps = counters.steps();
+        return steps.async(
+                steps.repeatable(
+                        "idempotency key \"" + key + '"',
+                        () -> counters.store().claims().look(key)),
+                reply -> {
+                    if (reply instanceof ClaimStore.Busy) return Optional.of(Problem.RUNNING.response());
+                    return reply instanceof ClaimStore.Finished entry && !StoredResponse.isCopy(entry.result())
+                            ? Optional.of(StoredResponse.replay(entry.result(), fingerprint, value -> value))
+                            : Optional.empty();
+                });
     }
 }

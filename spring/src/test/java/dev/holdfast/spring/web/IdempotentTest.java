@@ -170,7 +170,7 @@ class IdempotentTest {
     // What frees a key
 
     @ParameterizedTest
-    @ValueSource(strings = {"/pay", "/declined", "/void", "/limited"})
+    @ValueSource(strings = {"/pay", "/declined", "/void", "/limited", "/refreshed"})
     void whateverTheMethodReturnsIsReplayed(String path) throws Exception {
         HttpResponse<String> first = post(path, "12 euros");
         assertReplays(post(path, "12 euros"), first);
@@ -208,6 +208,10 @@ class IdempotentTest {
                 "/fails-entity",
                 "/fails-future",
                 "/fails-commit",
+                "/fails-rollback",
+                "/fails-rollback-mono",
+                "/fails-after-read",
+                "/fails-after-read-mono",
                 "/forgiving/fails",
                 "/final/fails",
                 "/final/fails-mono"
@@ -222,6 +226,21 @@ class IdempotentTest {
         assertThat(Shop.RUNS.getOrDefault("sorry", 0))
                 .as("a replay is no exception")
                 .isEqualTo(handled);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/after-commit", "/checked", "/checked-mono", "/booked", "/booked-mono"})
+    void aFailureAfterACommitDoesNotFreeTheKey(String path) throws Exception {
+        assertThat(post(path, "").statusCode()).isEqualTo(500);
+        assertProblem(post(path, ""), 500);
+        assertThat(runs()).isEqualTo(1);
+    }
+
+    @Test
+    void anAspectThatFailsAfterTheMethodDoesNotFreeTheKey() throws Exception {
+        assertThat(post("/notified", "").statusCode()).isEqualTo(500);
+        assertProblem(post("/notified", ""), 500);
+        assertThat(runs()).isEqualTo(1);
     }
 
     @Test
@@ -362,7 +381,7 @@ class IdempotentTest {
     // Who gets a replay, and for which request
 
     @ParameterizedTest
-    @ValueSource(strings = {"/secured", "/scoped"})
+    @ValueSource(strings = {"/secured", "/scoped", "/audited"})
     void aReplayComesAfterInterceptorsAndMethodSecurity(String path) throws Exception {
         HttpResponse<String> first = post(path, "", "X-Role", "PAYER");
         assertThat(post(path, "", "X-Role", "GUEST").statusCode()).isEqualTo(403);
@@ -370,6 +389,24 @@ class IdempotentTest {
                 .isEqualTo(401);
         assertReplays(post(path, "", "X-Role", "PAYER"), first);
         assertThat(first.body()).isEqualTo("receipt 1");
+    }
+
+    @Test
+    void noAspectSeesAReplay() throws Exception {
+        HttpResponse<String> first = post("/audited", "", "X-Role", "PAYER");
+        assertReplays(post("/audited", "", "X-Role", "PAYER"), first);
+        assertThat(Shop.RUNS).containsEntry("audit " + name, 1);
+    }
+
+    @Test
+    void aKeyThatIsPassedOnIsFreeInTheOtherApplication() throws Exception {
+        var first = CLIENT.sendAsync(keyed("/late", "").build(), HttpResponse.BodyHandlers.ofString());
+        CompletableFuture<String> work = work();
+        URI there = URI.create("http://127.0.0.1:" + port(bank) + "/late/" + name);
+        var passedOn = CLIENT.sendAsync(keyed("/late", "").uri(there).build(), HttpResponse.BodyHandlers.ofString());
+        work().complete("booked");
+        work.complete(passedOn.get().body() + " and paid");
+        assertThat(first.get().body()).isEqualTo("booked and paid");
     }
 
     @Test
@@ -475,21 +512,30 @@ class IdempotentTest {
     }
 
     @Test
-    void aRetryCrossesARollingDeploymentInBothDirections() throws Exception {
+    void aRetryWaitsForAnOlderVersionThatIsStillAtWork() throws Exception {
         olderVersion.once(legacyKey("/pay", ""), () -> {
             assertProblem(post("/pay", "euro"), 409);
             return legacyEntry("euro");
         });
         assertThat(settled(() -> post("/pay", "euro")).body()).isEqualTo("paid before");
+    }
+
+    @Test
+    void anUnscopedCopyMayBelongToAnotherApplication() throws Exception {
+        olderVersion.once(legacyKey("/maybe", ""), () -> legacyEntry("euro").replace("\n201\n", "\n+201\n"));
         assertThat(post("/maybe", "euro").body()).isEqualTo("run 1");
-        List<String> lines = olderVersion
-                .once(legacyKey("/maybe", ""), () -> "paid again")
-                .lines()
-                .toList();
-        assertThat(lines)
-                .startsWith(sha256("euro"))
-                .endsWith("", Base64.getEncoder().encodeToString("run 1".getBytes(UTF_8)));
-        assertThat(Integer.parseInt(lines.get(1))).isEqualTo(200);
+    }
+
+    /** The key and the entry, as a released version wrote them. */
+    @Test
+    void aScopedEntryOfAnOlderVersionIsReplayed() throws Exception {
+        String path = "/maybe/" + name;
+        String key = sha256("4:shop64:" + sha256("") + "4:POST" + path.length() + ":" + path + "0:1:k");
+        String fingerprint = sha256("64:" + sha256("") + "64:" + sha256("euro"));
+        olderVersion.once("http:scoped:" + key, () -> fingerprint + "\n201\nLocation:%2Fa%2520b\n\ncGFpZA==");
+        HttpResponse<String> replay = post("/maybe", "euro");
+        assertThat(replay.body()).isEqualTo("paid");
+        assertThat(replay.headers().firstValue("Location")).hasValue("/a%20b");
     }
 
     // Nothing else changes
@@ -577,6 +623,11 @@ class IdempotentTest {
             redis.outage(Duration.ZERO);
         }
         assertThat(post("/pay", "euro").body()).isEqualTo("receipt 1 for euro");
+    }
+
+    @Test
+    void aBusyLockIsAConflict() throws Exception {
+        assertThat(get("/busy").statusCode()).isEqualTo(409);
     }
 
     // Rate limits

@@ -2,6 +2,7 @@ package dev.holdfast.spring.web;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.holdfast.spring.BusyException;
 import dev.holdfast.spring.Idempotent;
 import dev.holdfast.spring.RateLimited;
 import dev.holdfast.spring.RateLimitedException;
@@ -20,12 +21,25 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.scope.ScopedObject;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
+import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.reactor.netty.NettyReactiveWebServerFactory;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Primary;
+import org.springframework.context.annotation.Role;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.core.Ordered;
@@ -50,9 +64,14 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.reactive.AbstractReactiveTransactionManager;
+import org.springframework.transaction.reactive.GenericReactiveTransaction;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.StringUtils;
+import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.CrossOrigin;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -113,8 +132,68 @@ class Shop {
     }
 
     @Bean
+    @Primary
     FailingCommits transactionManager() {
         return new FailingCommits();
+    }
+
+    @Bean
+    ReactiveTransactions reactive() {
+        return new ReactiveTransactions();
+    }
+
+    /** As an aspect that is ordered before Spring Security. Counts the calls that it sees. */
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static Advisor audit() {
+        return aspect("audited*", Ordered.HIGHEST_PRECEDENCE, call -> {
+            run("audit " + call.getArguments()[0]);
+            return call.proceed();
+        });
+    }
+
+    /** As an aspect without an order, which fails after the method has returned. */
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static Advisor notification() {
+        return aspect("notified", Ordered.LOWEST_PRECEDENCE, call -> {
+            call.proceed();
+            throw new IllegalStateException("the broker is down");
+        });
+    }
+
+    /** Matches the exception handlers of the starter too. */
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static Advisor handlerLog() {
+        return new DefaultPointcutAdvisor(
+                new AnnotationMatchingPointcut(ControllerAdvice.class, ExceptionHandler.class, true),
+                (MethodInterceptor) MethodInvocation::proceed);
+    }
+
+    private static Advisor aspect(String methods, int order, MethodInterceptor advice) {
+        NameMatchMethodPointcutAdvisor advisor = new NameMatchMethodPointcutAdvisor(advice);
+        advisor.setMappedName(methods);
+        advisor.setOrder(order);
+        return advisor;
+    }
+
+    /** As Spring Cloud's refresh scope, whose proxy calls the target itself and never proceeds along its chain. */
+    @Bean
+    static BeanPostProcessor refreshScope() {
+        return new BeanPostProcessor() {
+            @Override
+            public Object postProcessAfterInitialization(Object bean, String name) {
+                if (bean instanceof ScopedObject scoped
+                        && bean instanceof org.springframework.aop.framework.Advised proxy)
+                    proxy.addAdvice(
+                            0, (MethodInterceptor) call -> call.getMethod().isAnnotationPresent(Idempotent.class)
+                                    ? AopUtils.invokeJoinpointUsingReflection(
+                                            scoped.getTargetObject(), call.getMethod(), call.getArguments())
+                                    : call.proceed());
+                return bean;
+            }
+        };
     }
 
     record Item(String item, int count) {}
@@ -283,6 +362,84 @@ class Shop {
         @PreAuthorize("hasRole('PAYER')")
         Mono<String> secured(@PathVariable("name") String name) {
             return Mono.just("receipt " + run(name));
+        }
+    }
+
+    /** The target of its proxy has no proxy. */
+    @RestController
+    @Scope(scopeName = "prototype", proxyMode = ScopedProxyMode.TARGET_CLASS)
+    static class Refreshed {
+
+        @PostMapping("/refreshed/{name}")
+        @Idempotent
+        String pay(@PathVariable("name") String name) {
+            return "receipt " + run(name);
+        }
+    }
+
+    @Service
+    static class Ledger {
+
+        @Transactional
+        void book(String name) {
+            run(name);
+        }
+
+        @Transactional(readOnly = true)
+        void look() {}
+
+        @Transactional("reactive")
+        Mono<Integer> bookMono(String name) {
+            return Mono.fromSupplier(() -> run(name));
+        }
+
+        @Transactional(value = "reactive", readOnly = true)
+        Mono<String> lookMono() {
+            return Mono.just("found");
+        }
+    }
+
+    /** Has no proxy: the transactions are those of its service. */
+    @RestController
+    static class Bookings {
+
+        private final Ledger ledger;
+
+        Bookings(Ledger ledger) {
+            this.ledger = ledger;
+        }
+
+        @PostMapping("/booked/{name}")
+        @Idempotent
+        String book(@PathVariable("name") String name) {
+            ledger.book(name);
+            throw new IllegalStateException("the broker is down");
+        }
+
+        @PostMapping("/booked-mono/{name}")
+        @Idempotent
+        Mono<String> bookMono(@PathVariable("name") String name) {
+            return Mono.delay(Duration.ofMillis(1))
+                    .then(ledger.bookMono(name))
+                    .then(Mono.error(new IllegalStateException("the broker is down")));
+        }
+
+        @PostMapping("/fails-after-read/{name}")
+        @Idempotent
+        String look(@PathVariable("name") String name) {
+            ledger.look();
+            return failsOnce(name);
+        }
+
+        @PostMapping("/fails-after-read-mono/{name}")
+        @Idempotent
+        Mono<String> lookMono(@PathVariable("name") String name) {
+            return ledger.lookMono().map(found -> failsOnce(name));
+        }
+
+        @GetMapping("/busy")
+        String busy() {
+            throw new BusyException("order");
         }
     }
 
@@ -456,6 +613,61 @@ class Shop {
             return "done";
         }
 
+        @PostMapping("/after-commit/{name}")
+        @Idempotent
+        @Transactional
+        String afterCommit(@PathVariable("name") String name) {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                    throw new IllegalStateException("the broker is down");
+                }
+            });
+            return "receipt " + run(name);
+        }
+
+        /** Spring commits after a checked exception. */
+        @PostMapping("/checked/{name}")
+        @Idempotent
+        @Transactional
+        String checked(@PathVariable("name") String name) throws TimeoutException {
+            throw new TimeoutException("no receipt for run " + run(name));
+        }
+
+        @PostMapping("/checked-mono/{name}")
+        @Idempotent
+        @Transactional("reactive")
+        Mono<String> checkedMono(@PathVariable("name") String name) {
+            return Mono.error(() -> new TimeoutException("no receipt for run " + run(name)));
+        }
+
+        @PostMapping("/fails-rollback/{name}")
+        @Idempotent
+        @Transactional
+        String rollback(@PathVariable("name") String name) {
+            return failsOnce(name);
+        }
+
+        @PostMapping("/fails-rollback-mono/{name}")
+        @Idempotent
+        @Transactional("reactive")
+        Mono<String> rollbackMono(@PathVariable("name") String name) {
+            return Mono.fromSupplier(() -> failsOnce(name));
+        }
+
+        @PostMapping("/audited/{name}")
+        @Idempotent
+        @PreAuthorize("hasRole('PAYER')")
+        Mono<String> audited(@PathVariable("name") String name) {
+            return Mono.just("receipt " + run(name));
+        }
+
+        @PostMapping("/notified/{name}")
+        @Idempotent
+        String notified(@PathVariable("name") String name) {
+            return "receipt " + run(name);
+        }
+
         @PostMapping("/limited/{name}")
         @Idempotent
         @RateLimited(value = "limited:#{#name}", limit = 1, per = "1h")
@@ -529,11 +741,46 @@ class Shop {
 
         @Override
         protected void doCommit(DefaultTransactionStatus status) {
-            if (FAILS.get()) throw new TransactionSystemException("a deferred constraint is violated");
+            boolean fails = FAILS.get();
+            FAILS.remove();
+            if (fails) throw new TransactionSystemException("a deferred constraint is violated");
         }
 
         @Override
         protected void doRollback(DefaultTransactionStatus status) {}
+    }
+
+    static final class ReactiveTransactions extends AbstractReactiveTransactionManager {
+
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        protected Object doGetTransaction(
+                org.springframework.transaction.reactive.TransactionSynchronizationManager of) {
+            return new Object();
+        }
+
+        @Override
+        protected Mono<Void> doBegin(
+                org.springframework.transaction.reactive.TransactionSynchronizationManager of,
+                Object transaction,
+                TransactionDefinition definition) {
+            return Mono.empty();
+        }
+
+        @Override
+        protected Mono<Void> doCommit(
+                org.springframework.transaction.reactive.TransactionSynchronizationManager of,
+                GenericReactiveTransaction status) {
+            return Mono.empty();
+        }
+
+        @Override
+        protected Mono<Void> doRollback(
+                org.springframework.transaction.reactive.TransactionSynchronizationManager of,
+                GenericReactiveTransaction status) {
+            return Mono.empty();
+        }
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -9,14 +9,17 @@ import kotlin.coroutines.CoroutineContext;
 import kotlin.coroutines.EmptyCoroutineContext;
 import kotlin.coroutines.intrinsics.IntrinsicsKt;
 import org.junit.jupiter.api.Test;
+import org.springframework.web.method.HandlerMethod;
 
-class TransparentProxyTest {
+class StandInTest {
 
     /** Otherwise a suspending {@code @ModelAttribute} method that refuses the request would never run. */
     @Test
-    void aSuspendingFunctionGetsTheContinuationOfItsCaller() {
+    void aSuspendingFunctionGetsTheContinuationOfItsCaller() throws Exception {
         Controller target = new Controller();
-        Controller proxy = (Controller) TransparentProxy.of(target, List.of());
+        HandlerMethod handler = new HandlerMethod(target, Controller.class.getDeclaredMethod("pay"));
+        HandlerCall call = new HandlerCall(Attempt.refused(Problem.RUNNING), handler.getMethod());
+        Controller proxy = (Controller) new StandIn(handler, call).getBean();
         Caller caller = new Caller();
 
         assertThat(proxy.check(caller)).isSameAs(IntrinsicsKt.getCOROUTINE_SUSPENDED());
@@ -26,6 +29,8 @@ class TransparentProxyTest {
     static class Controller {
 
         final List<Continuation<String>> suspended = new ArrayList<>();
+
+        void pay() {}
 
         /** As Kotlin compiles {@code suspend fun check(): String}. */
         Object check(Continuation<String> caller) {

@@ -1,0 +1,109 @@
+package dev.holdfast.spring.web;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopInfrastructureBean;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.NoTransactionException;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
+import org.springframework.transaction.reactive.TransactionSynchronization;
+import org.springframework.transaction.reactive.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** Reports commits to the attempt whose method made them. Changes no bean unless the application has idempotent handlers. */
+final class Commits
+        implements BeanPostProcessor, SmartInitializingSingleton, TransactionExecutionListener, AopInfrastructureBean {
+
+    private static final boolean REACTOR =
+            ClassUtils.isPresent("reactor.core.publisher.Mono", Commits.class.getClassLoader());
+
+    private final ObjectProvider<Handlers> handlers;
+    private final CompletableFuture<Boolean> needed = new CompletableFuture<>();
+
+    Commits(ObjectProvider<Handlers> handlers) {
+        this.handlers = handlers;
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        needed.complete(handlers.getObject().exist());
+    }
+
+    @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // A bean that refuses the change is not watched.
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof ConfigurableTransactionManager || bean instanceof Advised)
+            needed.thenAccept(yes -> {
+                if (yes) watch(bean);
+            });
+        return bean;
+    }
+
+    private void watch(Object bean) {
+        if (bean instanceof ConfigurableTransactionManager manager) {
+            // The application's list may be immutable.
+            List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+            listeners.add(this);
+            manager.setTransactionExecutionListeners(listeners);
+        } else if (REACTOR && bean instanceof Advised proxy && !proxy.isFrozen()) {
+            Advisor[] advisors = proxy.getAdvisors();
+            for (int i = advisors.length - 1; i >= 0; i--)
+                if (advisors[i].getAdvice() instanceof TransactionInterceptor) proxy.addAdvice(i + 1, new Reactive());
+        }
+    }
+
+    @Override
+    public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+        HandlerCall call = HandlerCall.current();
+        if (call != null && failure == null && transaction.isNewTransaction() && !transaction.isReadOnly())
+            call.attempt().committed();
+    }
+
+    /** A listener cannot see the subscriber's context, so this advice registers inside a reactive transaction. */
+    private static final class Reactive implements MethodInterceptor {
+
+        @Override
+        public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
+            Object result = invocation.proceed();
+            Class<?> declared = invocation.getMethod().getReturnType();
+            if (result instanceof Mono<?> mono && declared.isAssignableFrom(Mono.class))
+                return registration().then(mono);
+            if (result instanceof Flux<?> flux && declared.isAssignableFrom(Flux.class))
+                return registration().thenMany(flux);
+            return result;
+        }
+
+        private static Mono<?> registration() {
+            return Mono.deferContextual(context -> Mono.justOrEmpty(context.<Attempt>getOrEmpty(Attempt.class)))
+                    .zipWhen(attempt -> TransactionSynchronizationManager.forCurrentTransaction(), Reactive::register)
+                    .onErrorComplete(NoTransactionException.class);
+        }
+
+        private static Attempt register(Attempt attempt, TransactionSynchronizationManager transaction) {
+            if (transaction.isSynchronizationActive()
+                    && transaction.isActualTransactionActive()
+                    && !transaction.isCurrentTransactionReadOnly())
+                transaction.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public Mono<Void> afterCompletion(int status) {
+                        if (status == STATUS_COMMITTED) attempt.committed();
+                        return Mono.empty();
+                    }
+                });
+            return attempt;
+        }
+    }
+}
