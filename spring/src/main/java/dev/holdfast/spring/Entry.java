@@ -3,6 +3,7 @@ package dev.holdfast.spring;
 import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.spi.Subscription;
 import java.lang.ref.WeakReference;
 import java.util.HashMap;
 import java.util.List;
@@ -41,9 +42,9 @@ final class Entry {
         Entry entry = new Entry(demand, HeldLeases::find);
         if (entry.isComplete()) return entry;
         boolean acquired = false;
-        LongWaits.Wait wait = demand.client().waiting(demand);
+        Subscription wait = demand.client().log().waiting(demand);
         try {
-            Lease lease = entry.missing().acquire(demand.patience());
+            Lease lease = entry.missing().blocking().acquire(demand.patience()).orElse(null);
             if (lease == null) return null;
             entry.add(lease);
             acquired = true;
@@ -51,7 +52,7 @@ final class Entry {
         } catch (InterruptedException e) {
             throw interrupted(e, demand.text());
         } finally {
-            wait.end();
+            wait.close();
             if (!acquired) entry.leave();
         }
     }

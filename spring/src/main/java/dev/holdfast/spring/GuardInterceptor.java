@@ -54,7 +54,7 @@ final class GuardInterceptor implements MethodInterceptor {
         Entry entry = Entry.acquire(demand);
         if (entry == null) {
             if (guard.onBusy() != OnBusy.SKIP) throw demand.busy();
-            SkippedCalls.tell(guard, demand, holdfast.get());
+            demand.client().log().skipped(guard, demand);
             return guard.skipped();
         }
         Object result;

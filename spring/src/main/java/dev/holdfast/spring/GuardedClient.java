@@ -4,14 +4,11 @@ import dev.holdfast.Holdfast;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.spi.TimeSource;
 import java.lang.System.Logger.Level;
-import java.lang.ref.WeakReference;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.WeakHashMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -30,18 +27,19 @@ final class GuardedClient {
     private static final Map<Locks, GuardedClient> ALL = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** Weak: a result that nobody can complete any more must not keep the client open. */
-    private final Set<WeakReference<SharedLease>> running = ConcurrentHashMap.newKeySet();
+    private final Set<SharedLease> running =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     private final SemaphoreSizes sizes = new SemaphoreSizes();
-    private final LongWaits waits;
+    private final BusyLog log;
 
     /** What to close when the last call has ended. Set first when the application ends, and taken by who closes it. */
     private final AtomicReference<@Nullable Holdfast> closing = new AtomicReference<>();
 
     private volatile boolean ending;
 
-    private GuardedClient(LongWaits waits) {
-        this.waits = waits;
+    private GuardedClient(BusyLog log) {
+        this.log = log;
     }
 
     /** The same for all who use this client. */
@@ -51,17 +49,15 @@ final class GuardedClient {
 
     /** @param time for tests: when a wait is a long one */
     static GuardedClient of(Holdfast holdfast, TimeSource time) {
-        return ALL.computeIfAbsent(
-                holdfast.locks(), locks -> new GuardedClient(new LongWaits(locks.inspector(), time)));
+        return ALL.computeIfAbsent(holdfast.locks(), locks -> new GuardedClient(new BusyLog(locks.inspector(), time)));
     }
 
     SemaphoreSizes sizes() {
         return sizes;
     }
 
-    /** Notes that a call waits, until the result is ended. */
-    LongWaits.Wait waiting(Demand demand) {
-        return waits.begin(demand);
+    BusyLog log() {
+        return log;
     }
 
     /**
@@ -70,20 +66,19 @@ final class GuardedClient {
      * @throws IllegalStateException if the application ends, and no call around this one runs
      */
     void began(SharedLease hold) {
-        running.add(hold.reference());
+        running.add(hold);
         // In this order: either end() sees the hold, or this sees that the application ends.
         if (ending && HeldLeases.all().isEmpty())
             throw new IllegalStateException("this client is closed: the application ends");
     }
 
     void ended(SharedLease hold) {
-        running.remove(hold.reference());
+        running.remove(hold);
         if (ending && closing.get() != null && running().isEmpty()) closeOnAThread();
     }
 
     List<SharedLease> running() {
-        running.removeIf(each -> each.refersTo(null));
-        return running.stream().map(WeakReference::get).filter(Objects::nonNull).toList();
+        return List.copyOf(running);
     }
 
     /** Tells of the calls that run on although the application ends. */

@@ -5,6 +5,9 @@ import dev.holdfast.counter.rate.Decision;
 import dev.holdfast.counter.rate.RateLimiter;
 import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseLostException;
+import dev.holdfast.lock.spi.Subscription;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -64,7 +67,7 @@ final class ReactiveCalls {
             Demand demand = guard.demand(holdfast, client, invocation.getThis(), invocation.getArguments());
             return Flux.usingWhen(
                     Mono.fromSupplier(() -> new Subscribed(demand, context)),
-                    subscribed -> subscribed.run(guard, holdfast, work),
+                    subscribed -> subscribed.run(guard, work),
                     subscribed -> Mono.fromRunnable(subscribed::end));
         });
     }
@@ -98,20 +101,21 @@ final class ReactiveCalls {
                 acquired = CompletableFuture.completedFuture(true);
                 return;
             }
-            LongWaits.Wait wait = demand.client().waiting(demand);
-            asked = entry.missing().acquireAsync(demand.patience()).toCompletableFuture();
-            acquired = asked.whenComplete((lease, failure) -> wait.end()).thenApply(lease -> {
+            Subscription wait = demand.client().log().waiting(demand);
+            Duration timeout = Objects.requireNonNullElse(demand.patience(), LeaseSource.FOREVER);
+            asked = entry.missing().async().apply(timeout).toCompletableFuture();
+            acquired = asked.whenComplete((lease, failure) -> wait.close()).thenApply(lease -> {
                 lease.ifPresent(entry::add);
                 return lease.isPresent();
             });
         }
 
-        Publisher<Object> run(Guard guard, Holdfast holdfast, Publisher<Object> work) {
+        Publisher<Object> run(Guard guard, Publisher<Object> work) {
             return Mono.fromFuture(answer(), true).flatMapMany(held -> {
                 if (held) return users.compareAndSet(1, 2) ? ReactiveWork.of(guarded(work), this::leave) : Flux.empty();
                 if (guard.onBusy() != OnBusy.SKIP)
                     return Flux.error(entry.demand().busy());
-                SkippedCalls.tell(guard, entry.demand(), holdfast);
+                entry.demand().client().log().skipped(guard, entry.demand());
                 return Flux.empty();
             });
         }

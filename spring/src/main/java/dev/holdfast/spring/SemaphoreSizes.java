@@ -4,12 +4,11 @@ import dev.holdfast.lock.DistributedSemaphore;
 import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.PermitLease;
 import dev.holdfast.lock.SemaphoreSizeException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 
 /**
  * Gives each semaphore the limit that this process knows, at its first use here. So the latest deployment decides. Processes
@@ -46,25 +45,22 @@ final class SemaphoreSizes {
     }
 
     /** Acquires, after the size was set if it has to be. Cancelling the result gives up waiting. */
-    CompletableFuture<Optional<PermitLease>> acquireAsync(
-            DistributedSemaphore semaphore, Supplier<CompletionStage<Optional<PermitLease>>> acquisition) {
+    CompletableFuture<Optional<PermitLease>> acquireAsync(DistributedSemaphore semaphore, Duration wait) {
         CompletableFuture<Optional<PermitLease>> result = new CompletableFuture<>();
-        if (isSet(semaphore)) acquire(semaphore, acquisition, true, result);
-        else setAndAcquire(semaphore, acquisition, result);
+        if (isSet(semaphore)) acquire(semaphore, wait, true, result);
+        else setAndAcquire(semaphore, wait, result);
         return result;
     }
 
     private void setAndAcquire(
-            DistributedSemaphore semaphore,
-            Supplier<CompletionStage<Optional<PermitLease>>> acquisition,
-            CompletableFuture<Optional<PermitLease>> result) {
+            DistributedSemaphore semaphore, Duration wait, CompletableFuture<Optional<PermitLease>> result) {
         semaphore.resizeAsync(semaphore.size()).whenComplete((done, failure) -> {
             if (failure != null) {
                 result.completeExceptionally(failure);
                 return;
             }
             remember(semaphore);
-            if (!result.isDone()) acquire(semaphore, acquisition, false, result);
+            if (!result.isDone()) acquire(semaphore, wait, false, result);
         });
     }
 
@@ -72,12 +68,13 @@ final class SemaphoreSizes {
     @SuppressWarnings("FutureReturnValueIgnored") // Each failure reaches the result.
     private void acquire(
             DistributedSemaphore semaphore,
-            Supplier<CompletionStage<Optional<PermitLease>>> acquisition,
+            Duration wait,
             boolean again,
             CompletableFuture<Optional<PermitLease>> result) {
-        CompletableFuture<Optional<PermitLease>> asked = acquisition.get().toCompletableFuture();
+        CompletableFuture<Optional<PermitLease>> asked =
+                semaphore.tryAcquireAsync(wait).toCompletableFuture();
         asked.whenComplete((lease, failure) -> {
-            if (again && failure instanceof SemaphoreSizeException) setAndAcquire(semaphore, acquisition, result);
+            if (again && failure instanceof SemaphoreSizeException) setAndAcquire(semaphore, wait, result);
             else if (failure != null) result.completeExceptionally(failure);
             else if (!result.complete(lease)) lease.ifPresent(Lease::releaseAsync);
         });

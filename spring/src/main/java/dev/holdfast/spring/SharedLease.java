@@ -8,7 +8,6 @@ import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.EngineLease;
 import java.lang.System.Logger.Level;
-import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -26,7 +25,6 @@ final class SharedLease {
     private final Lease lease;
     private final String thread = Thread.currentThread().getName();
     private final AtomicInteger calls;
-    private final WeakReference<SharedLease> reference = new WeakReference<>(this);
     private volatile boolean lost;
     private volatile boolean leftToExpire;
 
@@ -35,11 +33,6 @@ final class SharedLease {
         this.demand = demand;
         this.lease = lease;
         this.calls = new AtomicInteger(names);
-    }
-
-    /** Always the same. */
-    WeakReference<SharedLease> reference() {
-        return reference;
     }
 
     /** The lease of one lock. */

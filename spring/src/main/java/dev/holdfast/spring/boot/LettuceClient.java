@@ -1,6 +1,5 @@
 package dev.holdfast.spring.boot;
 
-import dev.holdfast.redis.Credentials;
 import dev.holdfast.redis.ForwardingTransport;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.lettuce.LettuceTransport;
@@ -12,10 +11,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.data.redis.connection.RedisPassword;
-import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
@@ -42,9 +38,6 @@ final class LettuceClient {
 
     /** Blocks for 10 s at the longest. */
     RedisTransport connect() {
-        if (servers.configuration() instanceof RedisSentinelConfiguration sentinels
-                && !settings.isUseSsl()
-                && settings.getRedisCredentialsProviderFactory().isEmpty()) return watched(sentinels);
         ClientResources threads = threads();
         LettuceConnectionFactory own = new LettuceConnectionFactory(servers.configuration(), withThreads(threads));
         own.afterPropertiesSet();
@@ -91,22 +84,6 @@ final class LettuceClient {
         return client instanceof RedisClusterClient cluster
                 ? LettuceTransport.of(cluster, commandTimeout)
                 : LettuceTransport.of((RedisClient) client, commandTimeout);
-    }
-
-    /** By its address, since a transport over a client does not watch the Sentinels. */
-    private RedisTransport watched(RedisSentinelConfiguration sentinels) {
-        LettuceTransport.Builder builder =
-                LettuceTransport.builder(servers.uri()).commandTimeout(commandTimeout);
-        if (sentinels.getPassword().isPresent())
-            builder.credentials(() -> credentials(sentinels.getUsername(), sentinels.getPassword()));
-        if (sentinels.getSentinelPassword().isPresent())
-            builder.sentinelCredentials(
-                    () -> credentials(sentinels.getSentinelUsername(), sentinels.getSentinelPassword()));
-        return builder.connect();
-    }
-
-    private static Credentials credentials(@Nullable String user, RedisPassword password) {
-        return new Credentials(user == null || user.isEmpty() ? "default" : user, new String(password.get()));
     }
 
     /** Closes the client after the connections, and then its threads. */

@@ -1,0 +1,102 @@
+package dev.holdfast.spring;
+
+import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.inspect.Inspection;
+import dev.holdfast.lock.inspect.Inspector;
+import dev.holdfast.lock.internal.AsyncLog;
+import dev.holdfast.lock.spi.Subscription;
+import dev.holdfast.lock.spi.TimeSource;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Logs who keeps a call from running: after a long wait, or when a job is skipped because of another application. */
+final class BusyLog {
+
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.spring");
+
+    private static final Duration LONG = Duration.ofSeconds(10);
+
+    /** A method is reported once in this time, however many of its calls are affected. */
+    private static final Duration QUIET = Duration.ofMinutes(1);
+
+    private final Inspector inspector;
+    private final TimeSource time;
+
+    /** When each method was reported last. */
+    private final Map<String, Long> told = new ConcurrentHashMap<>();
+
+    BusyLog(Inspector inspector, TimeSource time) {
+        this.inspector = inspector;
+        this.time = time;
+    }
+
+    /** Closing the result ends the wait. */
+    Subscription waiting(Demand demand) {
+        String thread = Thread.currentThread().getName();
+        return time.schedule(LONG.toNanos(), () -> tell(demand, thread));
+    }
+
+    /** A job without a name of its own may share its default name with another application's, and would never run. */
+    void skipped(Guard guard, Demand demand) {
+        LOG.log(Level.DEBUG, "{0} was skipped: another call has {1}.", demand.by(), demand.text());
+        String application = guard.application();
+        if (application == null || application.isEmpty() || !isDue(demand)) return;
+        Subject subject = demand.subjects().get(0);
+        inspector
+                .holdersAsync(subject.kind(), subject.name())
+                .thenAccept(holders -> holders.stream()
+                        .flatMap(holder -> holder.origin().application().stream())
+                        .filter(each -> !each.equals(application))
+                        .findFirst()
+                        .ifPresent(other -> LOG.log(
+                                Level.WARNING,
+                                "{0} was skipped, because the application {1} runs a job with the same name, ''{2}''. If these are"
+                                        + " two jobs, give each a name of its own.",
+                                demand.by(),
+                                other,
+                                subject.name())));
+    }
+
+    private boolean isDue(Demand demand) {
+        long now = time.nanos();
+        Long last = told.get(demand.by());
+        if (last != null && now - last < QUIET.toNanos()) return false;
+        told.put(demand.by(), now);
+        return true;
+    }
+
+    private void tell(Demand demand, String thread) {
+        if (!isDue(demand)) return;
+        String waits = demand.by() + " on thread " + thread + " has waited for " + LONG.toSeconds() + " s for "
+                + demand.text();
+        List<SharedLease> here = demand.client().running().stream()
+                .filter(hold -> demand.subjects().stream().anyMatch(hold::isOf))
+                .limit(3)
+                .toList();
+        if (!here.isEmpty()) {
+            LOG.log(
+                    Level.WARNING,
+                    "{0}, which is held here by {1}. If that call waits for this one, neither goes on: nested calls share"
+                            + " what they hold on one thread only.",
+                    waits,
+                    here.stream().map(SharedLease::toString).collect(Collectors.joining(", ")));
+            return;
+        }
+        Subject subject = demand.subjects().get(0);
+        inspector
+                .holdersAsync(subject.kind(), subject.name())
+                .whenComplete((holders, failure) ->
+                        LOG.log(Level.WARNING, "{0}, which is held by {1}.", waits, text(holders, failure)));
+    }
+
+    private static String text(@Nullable List<Inspection.Holder> holders, @Nullable Throwable failure) {
+        if (holders == null) return "another process (" + failure + ")";
+        if (holders.isEmpty()) return "nobody at this moment";
+        return holders.stream().limit(3).map(Inspection.Holder::toString).collect(Collectors.joining("; "));
+    }
+}
