@@ -1,8 +1,12 @@
 package dev.holdfast.spring;
 
 import dev.holdfast.Holdfast;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryAware;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.beans.factory.support.MergedBeanDefinitionPostProcessor;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -10,11 +14,15 @@ import org.springframework.context.Lifecycle;
 import org.springframework.context.Phased;
 
 /**
- * Closes the clients that Spring would close, but not before the guarded calls on them have ended; see {@link
- * GuardedClient}.
+ * Closes the clients that Spring would close, but not before the other beans are destroyed and the guarded calls have
+ * ended; see {@link GuardedClient}.
  */
 final class ClientEnd
-        implements DestructionAwareBeanPostProcessor, MergedBeanDefinitionPostProcessor, Lifecycle, Phased {
+        implements DestructionAwareBeanPostProcessor,
+                MergedBeanDefinitionPostProcessor,
+                BeanFactoryAware,
+                Lifecycle,
+                Phased {
 
     private static final String CLOSE = "close";
 
@@ -24,8 +32,13 @@ final class ClientEnd
     private final Set<Holdfast> clients = ConcurrentHashMap.newKeySet();
     private volatile boolean running = true;
 
-    /** Created by Spring. */
-    ClientEnd() {}
+    @SuppressWarnings("NullAway.Init") // Set before anything else is called.
+    private ConfigurableBeanFactory beans;
+
+    @Override
+    public void setBeanFactory(BeanFactory factory) {
+        beans = (ConfigurableBeanFactory) factory;
+    }
 
     @Override
     public void postProcessMergedBeanDefinition(RootBeanDefinition definition, Class<?> type, String name) {
@@ -64,6 +77,23 @@ final class ClientEnd
     public void stop() {
         running = false;
         clients.forEach(holdfast -> GuardedClient.of(holdfast).tellRunning());
+        names.forEach(this::closeLast);
+    }
+
+    /**
+     * Makes all other beans dependents of a client, because any of them may call a guarded method while it is destroyed.
+     * Spring destroys dependents first, in the order given: here its usual one, the reverse of their creation.
+     */
+    private void closeLast(String client) {
+        Set<String> last = new HashSet<>();
+        names.forEach(name -> addWithDependencies(name, last));
+        String[] all = beans.getSingletonNames();
+        for (int i = all.length - 1; i >= 0; i--)
+            if (!last.contains(all[i])) beans.registerDependentBean(client, all[i]);
+    }
+
+    private void addWithDependencies(String name, Set<String> found) {
+        if (found.add(name)) for (String each : beans.getDependenciesForBean(name)) addWithDependencies(each, found);
     }
 
     @Override

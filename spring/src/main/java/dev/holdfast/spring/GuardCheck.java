@@ -51,8 +51,7 @@ final class GuardCheck {
     /** Null if it is not known, or cannot be looked at: the bean may need a library that is not there, and never be created. */
     private @Nullable Class<?> type(String name) {
         try {
-            Class<?> type = beans.getType(name, false);
-            return type == null || methods.in(type).isEmpty() ? null : type;
+            return beans.getType(name, false);
         } catch (BeansException | IllegalStateException | LinkageError e) {
             LOG.log(Level.DEBUG, "The type of the bean '" + name + "' cannot be looked at", e);
             return null;

@@ -58,11 +58,18 @@ final class GuardedMethods extends StaticMethodMatcherPointcut {
 
     /** The methods with an annotation, also those that no proxy can intercept. */
     Set<Method> in(Class<?> type) {
-        return annotated.computeIfAbsent(
-                ClassUtils.getUserClass(type),
-                user -> AnnotationUtils.isCandidateClass(user, ANNOTATIONS)
-                        ? Set.copyOf(MethodIntrospector.selectMethods(user, GuardedMethods::isAnnotated))
-                        : Set.of());
+        return annotated.computeIfAbsent(ClassUtils.getUserClass(type), GuardedMethods::find);
+    }
+
+    private static Set<Method> find(Class<?> type) {
+        try {
+            return AnnotationUtils.isCandidateClass(type, ANNOTATIONS)
+                    ? Set.copyOf(MethodIntrospector.selectMethods(type, GuardedMethods::isAnnotated))
+                    : Set.of();
+        } catch (IllegalStateException | LinkageError e) {
+            // A method's signature names a class of an absent library. Spring cannot proxy such a class either.
+            return Set.of();
+        }
     }
 
     private static boolean isAnnotated(Method method) {

@@ -4,14 +4,12 @@ import dev.holdfast.Holdfast;
 import org.springframework.aop.config.AopConfigUtils;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
-import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.type.AnnotationMetadata;
-import org.springframework.util.ClassUtils;
 
 /**
  * Makes {@link Locked}, {@link Permits}, {@link RateLimited} and {@link RunOnce} work. Spring Boot does this by itself; without it, import
@@ -39,6 +37,18 @@ public class HoldfastMethods {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static CommitCheck holdfastCommitCheck() {
+        return new CommitCheck();
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static RetriedJobs holdfastRetriedJobs() {
+        return new RetriedJobs();
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static ClientEnd holdfastClientEnd() {
         return new ClientEnd();
     }
@@ -49,10 +59,8 @@ public class HoldfastMethods {
         return new IdempotentCheck();
     }
 
-    /** Registers what Spring's annotations cannot: one creator of proxies for all, and what only some applications need. */
+    /** Registers Spring's shared auto-proxy creator, unless the application has one. */
     static final class ProxyCreator implements ImportBeanDefinitionRegistrar {
-
-        private static final String COMMIT_CHECK = "holdfastCommitCheck";
 
         /** Created by Spring. */
         ProxyCreator() {}
@@ -60,13 +68,6 @@ public class HoldfastMethods {
         @Override
         public void registerBeanDefinitions(AnnotationMetadata importing, BeanDefinitionRegistry registry) {
             AopConfigUtils.registerAutoProxyCreatorIfNecessary(registry);
-            boolean transactions = ClassUtils.isPresent(
-                    "org.springframework.transaction.TransactionExecutionListener",
-                    HoldfastMethods.class.getClassLoader());
-            if (!transactions || registry.containsBeanDefinition(COMMIT_CHECK)) return;
-            RootBeanDefinition check = new RootBeanDefinition(CommitCheck.class);
-            check.setRole(BeanDefinition.ROLE_INFRASTRUCTURE);
-            registry.registerBeanDefinition(COMMIT_CHECK, check);
         }
     }
 }

@@ -22,7 +22,7 @@ final class OpenTransaction {
 
     private static final System.Logger LOG = System.getLogger("dev.holdfast.spring");
 
-    private static final boolean TRANSACTIONS = ClassUtils.isPresent(
+    static final boolean TRANSACTIONS = ClassUtils.isPresent(
             "org.springframework.transaction.support.TransactionSynchronizationManager",
             OpenTransaction.class.getClassLoader());
 

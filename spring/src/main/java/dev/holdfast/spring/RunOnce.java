@@ -16,6 +16,9 @@ import java.lang.annotation.Target;
  * public void report() { ... }
  * }</pre>
  *
+ * <p>Schedule it with {@code cron}: {@code fixedRate} and {@code fixedDelay} count from each instance's own startup, so each
+ * instance may run the job in turn. The attempts of a {@code @Retryable} method are one run.
+ *
  * <p>The lease is renewed while the method runs. If an instance crashes, others can run the job when 30 s
  * have passed and {@link #atLeast()} is over.
  */

@@ -6,19 +6,31 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.holdfast.Holdfast;
 import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.testing.TestServer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Role;
 import org.springframework.core.env.MapPropertySource;
+import org.springframework.resilience.annotation.EnableResilientMethods;
+import org.springframework.resilience.annotation.Retryable;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import reactor.core.publisher.Mono;
 
 /** Scheduled jobs that run on one instance. */
 class RunOnceTest {
@@ -67,6 +79,91 @@ class RunOnceTest {
     static class Impossible {
         @RunOnce(atLeast = "2m", atMost = "1m")
         public void run() {}
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableResilientMethods(proxyTargetClass = true)
+    static class Retries {}
+
+    static class Flaky {
+        @RunOnce(atLeast = "1h")
+        @Retryable(maxRetries = 2, delay = 1)
+        public void run(Runnable attempt) {
+            attempt.run();
+        }
+
+        @RunOnce(atLeast = "1h")
+        @Retryable(maxRetries = 2, delay = 1)
+        public Mono<Void> runLater(Runnable attempt) {
+            return Mono.fromRunnable(attempt);
+        }
+
+        @Locked("order")
+        @Retryable(maxRetries = 2, delay = 1)
+        public void pay(Runnable attempt) {
+            attempt.run();
+        }
+    }
+
+    @Test
+    void allAttemptsOfARetriedJobAreOneRunWhoseFailureIsReported() {
+        try (AnnotationConfigApplicationContext context = Beans.with(Retries.class, Flaky.class)) {
+            Flaky job = context.getBean(Flaky.class);
+            AtomicInteger attempts = new AtomicInteger();
+            Runnable failing = () -> {
+                throw new IllegalStateException("attempt " + attempts.incrementAndGet());
+            };
+            assertThatThrownBy(() -> job.run(failing)).hasMessage("attempt 3");
+            assertThatThrownBy(() -> job.runLater(failing).block()).hasRootCauseMessage("attempt 6");
+            job.run(failing);
+            job.runLater(failing).block();
+            assertThat(attempts).hasValue(6);
+
+            // Other methods of the bean still acquire their lock for each attempt.
+            Set<Long> tokens = new HashSet<>();
+            job.pay(() -> {
+                tokens.add(context.getBean(LockTemplate.class)
+                        .lease("order")
+                        .orElseThrow()
+                        .fencingToken());
+                if (tokens.size() < 3) failing.run();
+            });
+            assertThat(tokens).hasSize(3);
+        }
+    }
+
+    /** An advisor with an order, as Spring Retry has one. */
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static final class RetryOnce extends DefaultPointcutAdvisor {
+        private static final long serialVersionUID = 1L;
+
+        RetryOnce() {
+            super(AnnotationMatchingPointcut.forMethodAnnotation(RunOnce.class), (MethodInterceptor) call -> {
+                try {
+                    return ((ProxyMethodInvocation) call).invocableClone().proceed();
+                } catch (IllegalStateException e) {
+                    return call.proceed();
+                }
+            });
+            setOrder(0);
+        }
+    }
+
+    /** Is injected into itself, so Spring proxies it before it is initialized. */
+    static class Circular extends Flaky {
+        @Autowired
+        Circular self;
+    }
+
+    @Test
+    void allAttemptsRunInABeanWithACircularReference() {
+        try (AnnotationConfigApplicationContext context = Beans.with(RetryOnce.class, Circular.class)) {
+            AtomicInteger attempts = new AtomicInteger();
+            assertThatThrownBy(() -> context.getBean(Circular.class).run(() -> {
+                        throw new IllegalStateException("attempt " + attempts.incrementAndGet());
+                    }))
+                    .hasMessage("attempt 2");
+        }
     }
 
     static class Import {

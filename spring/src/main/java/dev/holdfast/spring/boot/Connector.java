@@ -1,6 +1,7 @@
 package dev.holdfast.spring.boot;
 
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.spi.Check;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.connection.ServerUri;
 import dev.holdfast.redis.failover.DeferredTransport;
@@ -8,6 +9,7 @@ import dev.holdfast.redis.lettuce.LettuceTransport;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.Advised;
 import org.springframework.util.ClassUtils;
 
 /** Connects by the URI, else as the application's connection factory does, else through its Redisson client. */
@@ -55,7 +57,19 @@ final class Connector {
     }
 
     private static boolean isFactory(Object client) {
-        return SPRING_DATA && (LettuceClient.isClient(client) || (JEDIS && JedisClient.isClient(client)));
+        Object target = target(client);
+        return SPRING_DATA && (LettuceClient.isClient(target) || (JEDIS && JedisClient.isClient(target)));
+    }
+
+    /** The object behind the proxy of an aspect or a scope. A proxy's own fields are empty. */
+    private static Object target(Object client) {
+        try {
+            Object target =
+                    client instanceof Advised proxy ? proxy.getTargetSource().getTarget() : null;
+            return target == null ? client : target(target);
+        } catch (Exception e) {
+            throw new IllegalStateException("the Redis client behind a proxy cannot be created", e);
+        }
     }
 
     /** An empty value is none: {@code holdfast.uri=${REDIS_URI:}}. */
@@ -81,11 +95,12 @@ final class Connector {
 
     private Connection over(String name, Object client) {
         if (isFactory(client)) {
-            SpringDataServers servers = SpringDataServers.of(client);
+            Object factory = target(client);
+            SpringDataServers servers = SpringDataServers.of(factory);
             Duration timeout = commandTimeout();
-            Supplier<RedisTransport> connect = LettuceClient.isClient(client)
-                    ? new LettuceClient(client, servers, timeout)::connect
-                    : () -> JedisClient.connect(client, servers, timeout);
+            Supplier<RedisTransport> connect = LettuceClient.isClient(factory)
+                    ? new LettuceClient(factory, servers, timeout)::connect
+                    : () -> JedisClient.connect(factory, servers, timeout);
             return new Connection(open("spring.data.redis", () -> deferred(connect)), servers.description());
         }
         if (REDISSON && RedissonConnection.isClient(client))
@@ -107,8 +122,11 @@ final class Connector {
     }
 
     private Duration commandTimeout() {
-        return Settings.checked(
-                "holdfast.command-timeout", properties.commandTimeout(), Duration.ofMillis(10), Duration.ofMinutes(1));
+        Duration timeout = properties.commandTimeout();
+        Settings.apply(
+                "holdfast.command-timeout",
+                () -> Check.duration("command-timeout", timeout, Duration.ofMillis(10), Duration.ofMinutes(1)));
+        return timeout;
     }
 
     private static RedisTransport open(String settings, Supplier<RedisTransport> connect) {

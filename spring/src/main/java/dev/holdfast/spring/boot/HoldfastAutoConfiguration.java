@@ -21,8 +21,7 @@ import org.springframework.core.env.Environment;
  * Configures a {@link Holdfast} over the application's Redis client, and the annotations of {@link
  * dev.holdfast.spring}. An application with a {@link Holdfast} bean of its own gets the rest around that one.
  *
- * <p>Spring closes the client after the web server and the schedulers have stopped and after the beans that use it, and
- * before the Redis client.
+ * <p>At shutdown the client closes after all other beans, except those that it depends on, such as the Redis client.
  */
 @AutoConfiguration(
         afterName = {
@@ -94,8 +93,15 @@ public final class HoldfastAutoConfiguration {
     }
 
     @Bean
-    @ConditionalOnMissingBean
+    @ConditionalOnMissingBean(value = LockTemplate.class, name = "lockTemplate")
     LockTemplate lockTemplate(Holdfast holdfast) {
+        return new LockTemplate(holdfast);
+    }
+
+    /** If the application uses the name {@code lockTemplate} for something else. */
+    @Bean
+    @ConditionalOnMissingBean
+    LockTemplate holdfastLockTemplate(Holdfast holdfast) {
         return new LockTemplate(holdfast);
     }
 }

@@ -3,8 +3,10 @@ package dev.holdfast.spring.boot;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.redisson.RedissonTransport;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.redisson.api.RedissonClient;
+import org.springframework.aop.framework.AopProxyUtils;
 
 /** The application's Redisson client. Loaded only where Redisson is. */
 final class RedissonConnection {
@@ -20,6 +22,8 @@ final class RedissonConnection {
     }
 
     static RedisTransport connect(Object client, Duration commandTimeout) {
-        return RedissonTransport.of((RedissonClient) client, commandTimeout);
+        // Behind an aspect's proxy, but not a scope's: that target is shut down when the scope ends.
+        Object target = Objects.requireNonNullElse(AopProxyUtils.getSingletonTarget(client), client);
+        return RedissonTransport.of((RedissonClient) target, commandTimeout);
     }
 }

@@ -7,13 +7,16 @@ import dev.holdfast.Holdfast;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.inspect.Inspection;
 import dev.holdfast.lock.spi.Kind;
+import dev.holdfast.redis.ForwardingTransport;
+import dev.holdfast.redis.RedisTransport;
+import dev.holdfast.redis.Script;
 import dev.holdfast.redis.jedis.JedisTransport;
 import dev.holdfast.redis.testing.RedisServer;
 import dev.holdfast.spring.LockTemplate;
+import dev.holdfast.spring.Locked;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -22,8 +25,11 @@ import org.junit.jupiter.api.Test;
 import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -40,6 +46,7 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Primary;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
+import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotationAwareOrderComparator;
 import org.springframework.core.env.Environment;
@@ -109,31 +116,55 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void theClientClosesAfterTheBeansThatUseItAndBeforeTheRedisClient() {
-        List<String> closed = new ArrayList<>();
-        withSpringData
-                .withBean("job", Job.class, () -> new Job(closed), definition -> definition.setDependsOn("holdfast"))
-                .run(context -> context.getBean(Job.class).holdfast = context.getBean(Holdfast.class));
-        assertThat(closed).containsExactly("released");
+    void theClientClosesAfterAllOtherBeansAndBeforeTheRedisClient() {
+        ApplicationContextRunner withRedisson = empty.withClassLoader(
+                        new FilteredClassLoader(LettuceConnectionFactory.class))
+                .withBean(
+                        RedissonClient.class,
+                        this::redisson,
+                        definition -> definition.setDestroyMethodName("shutdown"));
+        for (ApplicationContextRunner application : List.of(withSpringData, withRedisson)) {
+            List<String> events = new ArrayList<>();
+            application
+                    .withInitializer(context -> {
+                        // Created before the Redis client, and with no dependency on anything.
+                        GenericApplicationContext first = (GenericApplicationContext) context;
+                        for (String name : List.of("older", "newer"))
+                            first.registerBean(
+                                    name,
+                                    DisposableBean.class,
+                                    () -> () -> events.add(first.getBeanFactory()
+                                            .getBean(Ledger.class)
+                                            .write(name)));
+                    })
+                    .withBean(Ledger.class)
+                    .withBean(
+                            HoldfastCustomizer.class,
+                            () -> builder -> builder.transport(transport -> new ForwardingTransport(transport) {
+                                @Override
+                                protected RedisTransport node(RedisTransport node) {
+                                    return node;
+                                }
+
+                                @Override
+                                public void close() {
+                                    events.add("closed with "
+                                            + eval(Script.of("ping", "return {'Redis'}"), List.of(), List.of())
+                                                    .toCompletableFuture()
+                                                    .join()
+                                                    .get(0));
+                                    super.close();
+                                }
+                            }))
+                    .run(context -> assertThat(context).hasNotFailed());
+            assertThat(events).containsExactly("newer", "older", "closed with Redis");
+        }
     }
 
-    static final class Job implements AutoCloseable {
-
-        private final List<String> closed;
-        private Holdfast holdfast;
-
-        Job(List<String> closed) {
-            this.closed = closed;
-        }
-
-        @Override
-        public void close() {
-            closed.add(holdfast.lock("at-the-end")
-                    .tryAcquire()
-                    .orElseThrow()
-                    .release()
-                    .toString()
-                    .toLowerCase(Locale.ROOT));
+    public static class Ledger {
+        @Locked("ledger")
+        public String write(String entry) {
+            return entry;
         }
     }
 
@@ -311,22 +342,48 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void sentinelsAreWatched() {
+    void sentinelsAndThePrimaryEachGetTheirOwnCredentials() {
         RedisServer primary = RedisServer.start();
         RedisServer sentinel = RedisServer.startSentinel("sentinel monitor shop 127.0.0.1 " + primary.port() + " 1");
         try (primary;
                 sentinel) {
-            empty.withBean(
-                            LettuceConnectionFactory.class,
-                            () -> new LettuceConnectionFactory(new RedisSentinelConfiguration()
-                                    .master("shop")
-                                    .sentinel("127.0.0.1", sentinel.port())))
+            primary.command("ACL", "SETUSER", "shop", "on", ">data", "~*", "&*", "+@all");
+            sentinel.command("ACL", "SETUSER", "watcher", "on", ">watch", "&*", "+@all");
+            RedisSentinelConfiguration servers =
+                    new RedisSentinelConfiguration().master("shop").sentinel("127.0.0.1", sentinel.port());
+            servers.setUsername("shop");
+            servers.setPassword("data");
+            servers.setSentinelUsername("watcher");
+            servers.setSentinelPassword("watch");
+            empty.withBean(LettuceConnectionFactory.class, () -> new LettuceConnectionFactory(servers))
                     .run(context -> {
                         assertUses(context, primary);
+                        assertThat(primary.command("CLIENT", "LIST")).contains("user=shop");
+                        assertThat(sentinel.command("CLIENT", "LIST")).contains("user=watcher");
                         assertThat(context.getBean(Connection.class).server())
                                 .isEqualTo("the primary shop of the Sentinels at 127.0.0.1:" + sentinel.port());
                     });
         }
+    }
+
+    @Test
+    void aRedisClientBehindTheProxyOfAnAspectIsUsed() {
+        BeanPostProcessor aspect = new BeanPostProcessor() {
+            @Override
+            public Object postProcessAfterInitialization(Object bean, String name) {
+                if (!(bean instanceof RedisConnectionFactory || bean instanceof RedissonClient)) return bean;
+                ProxyFactory proxy = new ProxyFactory(bean);
+                proxy.setProxyTargetClass(bean instanceof RedisConnectionFactory);
+                return proxy.getProxy();
+            }
+        };
+        withSpringData
+                .withInitializer(context -> context.getBeanFactory().addBeanPostProcessor(aspect))
+                .run(context -> assertUses(context, server));
+        empty.withInitializer(context -> context.getBeanFactory().addBeanPostProcessor(aspect))
+                .withBean(
+                        RedissonClient.class, this::redisson, definition -> definition.setDestroyMethodName("shutdown"))
+                .run(context -> assertUses(context, server));
     }
 
     @Test
