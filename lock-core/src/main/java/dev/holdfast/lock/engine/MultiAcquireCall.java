@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  * the state needs no lock and no callback thread.
  *
  * <p>Failure cases: only the end may come from any thread, and whatever a step acquires after it is released. If a lease
- * is lost while others are waited for, all are released and acquired again in the time that is left.
+ * is lost while others are waited for, all are released and acquired again in the time that is left. A step that
+ * throws fails the call.
  */
 public final class MultiAcquireCall {
 
@@ -64,6 +66,8 @@ public final class MultiAcquireCall {
 
     /** Steps that are due. A store may answer at once, and many such answers would be too much for the stack. */
     private final AtomicInteger steps = new AtomicInteger();
+
+    private volatile Runnable nextStep = () -> {};
 
     /** The request that is waited for at the moment. */
     private volatile @Nullable AcquireRequest current;
@@ -120,8 +124,13 @@ public final class MultiAcquireCall {
         result.whenComplete((holds, failure) -> client.callback(() -> {
             if (failure != null) future.completeExceptionally(Futures.cause(failure));
             else if (future.isDone()) holds.ifPresent(this::undo);
-            else if (!future.complete(form.apply(holds.map(this::leases))))
-                holds.ifPresent(all -> all.forEach(client::takeBack));
+            else
+                try {
+                    if (!future.complete(form.apply(holds.map(this::leases))))
+                        holds.ifPresent(all -> all.forEach(client::takeBack));
+                } catch (Throwable e) {
+                    if (future.completeExceptionally(e)) holds.ifPresent(this::undo);
+                }
         }));
         future.whenComplete((lease, failure) -> result.cancel(false));
         return future;
@@ -130,9 +139,10 @@ public final class MultiAcquireCall {
     private void start() {
         client.releases.expect(result);
         result.whenComplete((holds, failure) -> {
-            if (result.isCancelled()) cancel();
+            AcquireRequest asked = current;
+            if (failure != null && asked != null) client.cancel(asked);
         });
-        next();
+        next(this::takeNext);
     }
 
     private List<LeaseHandle.OfLock> leases(List<Hold> holds) {
@@ -157,15 +167,22 @@ public final class MultiAcquireCall {
         tellRefused(subjects.get(0), Refusal.CANCELLED);
     }
 
-    private void cancel() {
-        AcquireRequest asked = current;
-        if (asked != null) client.cancel(asked);
+    private void next(Runnable step) {
+        nextStep = step;
+        if (steps.getAndIncrement() > 0) return;
+        do {
+            try {
+                nextStep.run();
+            } catch (Throwable e) {
+                // Holds that the caller has received are the caller's to release.
+                if (!result.isDone() || result.isCompletedExceptionally()) client.timers.insistOn(() -> fail(e));
+            }
+        } while (steps.decrementAndGet() > 0);
     }
 
-    private void next() {
-        if (steps.getAndIncrement() > 0) return;
-        do takeNext();
-        while (steps.decrementAndGet() > 0);
+    /** Makes the handler of a stage the next step. It may lead to releases, also if the caller gives up meanwhile. */
+    private <T> void after(CompletableFuture<T> stage, BiConsumer<T, @Nullable Throwable> step) {
+        client.releases.expect(stage.whenComplete((value, failure) -> next(() -> step.accept(value, failure))));
     }
 
     private void takeNext() {
@@ -188,27 +205,23 @@ public final class MultiAcquireCall {
         List<OwnerId> owners = requests.stream().map(client::nextOwner).toList();
         Duration lease = StoreLease.longest(options);
         AskedAt sent = AskedAt.now(client.time);
-        CompletableFuture<?> handled = Futures.ask(() -> client.store.acquireAll(names, owners, lease))
-                .whenComplete((grants, failure) -> {
-                    if (failure != null) notTaken(names, owners, sent, Futures.cause(failure));
-                    else if (grants.size() == names.size()) taken(requests, owners, grants, sent.plus(lease));
-                    // The store says whether a name may only be retained, here or elsewhere. Otherwise a caller that
-                    // does
-                    // not wait must not take some of the names for a moment, and so keep others from them.
-                    else if (grants.isEmpty() && Duration.ZERO.equals(wait)) giveUp();
-                    else takeOne();
-                });
-        // Also if the caller gives up meanwhile.
-        client.releases.expect(handled);
+        after(Futures.ask(() -> client.store.acquireAll(names, owners, lease)), (grants, failure) -> {
+            if (failure != null) notTaken(names, owners, sent, Futures.cause(failure));
+            else if (grants.size() == names.size()) taken(requests, owners, grants, sent.plus(lease));
+            // The store says whether a name may only be retained, here or elsewhere. Otherwise a caller that does
+            // not wait must not take some of the names for a moment, and so keep others from them.
+            else if (grants.isEmpty() && Duration.ZERO.equals(wait)) giveUp();
+            else takeOne();
+        });
     }
 
     private void taken(List<AcquireRequest> requests, List<OwnerId> owners, List<Long> grants, Deadline deadline) {
         for (int i = 0; i < requests.size(); i++) {
             AcquireRequest request = requests.get(i);
-            client.adopt(request, owners.get(i), grants.get(i), deadline, Arrival.FRESH);
             request.result.thenAccept(hold -> held.add(Objects.requireNonNull(hold)));
+            client.adopt(request, owners.get(i), grants.get(i), deadline, Arrival.FRESH);
         }
-        next();
+        takeNext();
     }
 
     /** Goes on one name after the other, which retries within the client's patience and reports a failure that persists. */
@@ -225,14 +238,13 @@ public final class MultiAcquireCall {
                 .mapToObj(i ->
                         RetryingRelease.leaveAgain(client, names.get(i), owners.get(i), StoreLease.longest(options)))
                 .toList();
-        withinTimeout(CompletableFuture.allOf(undone.toArray(CompletableFuture<?>[]::new)))
-                .thenRun(() -> {
-                    boolean unanswered = undone.stream()
-                            .anyMatch(each -> each.getNow(ReleaseOutcome.UNKNOWN) == ReleaseOutcome.UNKNOWN);
-                    boolean isOver = hasOwnTimeout() && Duration.ZERO.equals(left());
-                    if (unanswered && (isOver || sent.elapsed(client.time) >= client.patience.toNanos())) fail(failure);
-                    else takeOne();
-                });
+        after(withinTimeout(CompletableFuture.allOf(undone.toArray(CompletableFuture<?>[]::new))), (done, never) -> {
+            boolean unanswered =
+                    undone.stream().anyMatch(each -> each.getNow(ReleaseOutcome.UNKNOWN) == ReleaseOutcome.UNKNOWN);
+            boolean isOver = hasOwnTimeout() && Duration.ZERO.equals(left());
+            if (unanswered && (isOver || sent.elapsed(client.time) >= client.patience.toNanos())) fail(failure);
+            else takeOne();
+        });
     }
 
     // ---- one name after the other
@@ -241,17 +253,13 @@ public final class MultiAcquireCall {
         AcquireRequest request = request(held.size(), left());
         current = request;
         client.submit(request);
-        request.result.whenComplete((hold, failure) -> {
+        after(request.result, (hold, failure) -> {
+            if (hold != null) held.add(hold);
             if (failure != null) fail(Futures.cause(failure));
-            else if (hold != null) advance(hold);
+            else if (hold != null) takeNext();
             else giveUp();
         });
         if (result.isCancelled()) client.cancel(request);
-    }
-
-    private void advance(Hold hold) {
-        held.add(hold);
-        next();
     }
 
     private AcquireRequest request(int index, @Nullable Duration patience) {
@@ -289,7 +297,7 @@ public final class MultiAcquireCall {
         boolean manual = options.renewal() == LeaseOptions.Renewal.MANUAL && held.size() > 1;
         List<Hold> aged =
                 held.stream().filter(hold -> manual || !hasHalfLeft(hold)).toList();
-        Futures.inParts(aged, Hold::renew).whenComplete((done, failure) -> deliver(failure));
+        after(Futures.inParts(aged, Hold::renew), (done, failure) -> deliver(failure));
     }
 
     private boolean hasHalfLeft(Hold hold) {
@@ -308,7 +316,7 @@ public final class MultiAcquireCall {
         boolean isOutage = cause instanceof BackendUnavailableException || cause instanceof OutcomeUnknownException;
         if (cause != null && isOutage && (isOver || !Failures.isTransient(cause))) fail(cause);
         else if (isOver) giveUp();
-        else next();
+        else takeNext();
     }
 
     private void cancelled() {
@@ -347,7 +355,7 @@ public final class MultiAcquireCall {
     }
 
     private void tellFailed(Throwable failure) {
-        Subject subject = subjects.get(held.size());
+        Subject subject = subjects.get(Math.min(held.size(), subjects.size() - 1));
         client.tellLater(listener -> listener.failed(subject, waited(), failure));
         trails.forEach(trail -> client.traceLater(trail, each -> each.failed(failure)));
     }

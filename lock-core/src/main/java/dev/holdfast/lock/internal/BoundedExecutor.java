@@ -50,8 +50,8 @@ public final class BoundedExecutor implements Executor {
     }
 
     private void checkLater() {
-        if (workers.hasBacklog() && !tasks.isEmpty() && checking.compareAndSet(false, true))
-            timers.set(timer, time.nanos() + CHECK_INTERVAL, 0);
+        long due = time.nanos() + CHECK_INTERVAL;
+        if (workers.hasBacklog() && !tasks.isEmpty() && checking.compareAndSet(false, true)) timers.set(timer, due, 0);
     }
 
     private void check() {

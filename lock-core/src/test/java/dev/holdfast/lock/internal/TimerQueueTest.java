@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import dev.holdfast.lock.internal.TimerQueue.Timer;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
+import dev.holdfast.lock.testing.FailingTime;
 import dev.holdfast.lock.testing.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TimerQueueTest {
 
@@ -154,6 +157,29 @@ class TimerQueueTest {
             assertThatCode(() -> after(1000)).doesNotThrowAnyException();
             assertThat(fired).as(i + " failures").containsExactly("first", "second");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aTaskRunsOnceIfAnErrorInterruptsItsScheduling(int call) {
+        FailingTime failing = new FailingTime(time);
+        TimerQueue timers = new TimerQueue(failing);
+        failing.failCall(call);
+        timers.soon(() -> fired.add("soon"));
+        assertThat(failing.hasFailed()).isTrue();
+        after(1000);
+        assertThat(fired).containsExactly("soon");
+    }
+
+    @Test
+    void aTimerFiresOnTimeIfAnErrorInterruptsItsSetting() {
+        FailingTime failing = new FailingTime(time);
+        TimerQueue timers = new TimerQueue(failing);
+        failing.failCall(2);
+        timers.at(time.nanos() + 10 * MILLI, () -> fired.add("first"));
+        assertThat(failing.hasFailed()).isTrue();
+        after(10);
+        assertThat(fired).containsExactly("first");
     }
 
     @Test

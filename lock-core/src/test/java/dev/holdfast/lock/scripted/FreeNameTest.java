@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.LossCause;
+import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.EngineLease;
 import dev.holdfast.lock.scripted.ScriptedStore.Question;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -120,6 +123,23 @@ class FreeNameTest extends Scripted {
         store.next("acquireAll").unknown();
         after(Duration.ofSeconds(2));
         assertThat(both.toCompletableFuture()).isCompletedExceptionally();
+    }
+
+    @Test
+    void closeAwaitsTheGrantsOfAnInterruptedCallForSeveralLocks() throws Exception {
+        Thread caller = new Thread(new FutureTask<>(locks.all("a", "b")::acquire));
+        caller.start();
+        Awaitility.await().until(() -> Blocking.isWaiting(caller));
+        caller.interrupt();
+        caller.join();
+        Thread closer = new Thread(locks::close);
+        closer.start();
+        Awaitility.await().until(() -> Blocking.isWaiting(closer) || !closer.isAlive());
+        assertThat(store.isSubscribed()).as("still open").isTrue();
+        store.next("acquireAll").answer().complete(List.of(5L, 6L));
+        store.next("leave").is(true);
+        store.next("leave").is(true);
+        closer.join();
     }
 
     @Test
