@@ -132,13 +132,11 @@ public final class ClusterTransport implements RedisTransport {
 
     @Override
     public CompletionStage<List<String>> evalsha(Script script, List<String> keys, List<String> args) {
-        activity.commandSent(script);
         return run(script, "EVALSHA", script.digest(server()), keys, args);
     }
 
     @Override
     public CompletionStage<List<String>> eval(Script script, List<String> keys, List<String> args) {
-        activity.commandSent(script);
         return run(script, "EVAL", script.text(server()), keys, args);
     }
 
@@ -154,7 +152,6 @@ public final class ClusterTransport implements RedisTransport {
     @Override
     public CompletionStage<Waited> evalThenWait(
             Script script, List<String> keys, List<String> args, Copies wanted, Duration timeout) {
-        activity.commandSent(script);
         String text = script.text(server());
         NodeOperation<Waited> operation = (node, asking) ->
                 node.replicationWaits().run(new ReplicationWaits.ScriptCall(text, keys, args, asking), wanted, timeout);
@@ -241,6 +238,7 @@ public final class ClusterTransport implements RedisTransport {
         }
 
         CompletionStage<T> send() {
+            activity.commandSent(script);
             Node node = slot < 0 ? nodes.any() : nodes.ownerOf(slot);
             if (closed.get()) reply.completeExceptionally(ServerTransport.closedFailure());
             else if (node == null) fail(BackendUnavailableException.transientFailure("no node has slot " + slot, null));

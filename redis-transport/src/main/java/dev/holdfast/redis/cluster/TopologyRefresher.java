@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * query for a while: commands to a dead primary fail by the thousand until its successor is elected, which takes
  * seconds. All times have a random part, so that clients do not query at the same moment.
  *
- * <p>An {@linkplain Activity idle} client queries one node after its last release and then every 30 to 40 s, and the others
+ * <p>An {@linkplain Activity idle} client queries one node after its releases and otherwise every 30 to 40 s, and the others
  * only if that reports a change.
  */
 final class TopologyRefresher {
@@ -88,7 +88,7 @@ final class TopologyRefresher {
         time.schedule(queriesInRow.get() == 1 ? 0 : randomBetween(longest / 2, longest), this::query);
     }
 
-    /** Asks one node, if the client has released something since the last query and is idle now. */
+    /** Asks one node, if the client has released something that a failover may have lost. */
     void queryAfterLastRelease() {
         if (activity.needsLastCheck(lastQueryNanos)) queryOne();
     }

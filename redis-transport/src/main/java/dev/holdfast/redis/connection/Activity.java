@@ -101,13 +101,13 @@ public final class Activity {
 
     /**
      * Whether it is time to ask once more who the primary is. One that was being replaced may have acknowledged the last
-     * releases, which then have to be repeated.
+     * releases, which then have to be repeated. Further releases, perhaps on another shard, postpone that by 5 s at most.
      *
      * @param askedAt when that was last asked
      */
     public boolean needsLastCheck(long askedAt) {
         long due = lastCheckDue;
-        return time.nanos() - due >= 0 && askedAt - due < 0;
+        return askedAt - due < 0 && (time.nanos() - due >= 0 || time.nanos() - askedAt >= LINGER);
     }
 
     /** Whether a caller {@linkplain ScriptNeed#CLONE_DETECTION needs} a {@code PING} every 2 s. */

@@ -141,6 +141,22 @@ class ClusterTransportTest {
     }
 
     @Test
+    void releasesOnAnotherShardDoNotPostponeThatForEver() {
+        cluster.advance(10_000);
+        Script release = Script.of("release", "return {}").asUpkeep();
+        for (int second = 0; second < 10; second++) {
+            String key = FakeCluster.keyOf(second == 0 ? 0 : 1);
+            var released = cluster.transport.evalsha(release, List.of(key), List.of());
+            cluster.advance(1000);
+            assertThat(released).isCompleted();
+            if (second == 0) cluster.move(0, cluster.spare, cluster.nodes);
+        }
+        int received = first.received;
+        assertServedBy(cluster.spare, 0);
+        assertThat(first.received).as("no redirection").isEqualTo(received);
+    }
+
+    @Test
     void anIdleClientFollowsAFailoverOfASilentPrimary() {
         first.link.blackhole();
         cluster.move(0, cluster.spare, cluster.nodes);
