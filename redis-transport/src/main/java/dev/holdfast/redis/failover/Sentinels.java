@@ -61,13 +61,9 @@ public final class Sentinels implements PrimaryResolver {
 
     /**
      * @param name the primary's name in the configuration of the Sentinels
-     * @param connectors one for each Sentinel; connects to it without blocking
+     * @param connectors one for each Sentinel, to which it connects without blocking. Asked before each poll, and has to
+     *     return an equal connector for the same Sentinel
      */
-    public Sentinels(String name, List<Supplier<CompletionStage<CommandConnection>>> connectors, TimeSource time) {
-        this(name, () -> connectors, time);
-    }
-
-    /** @param connectors asked before each poll; returns an equal connector for the same Sentinel */
     public Sentinels(
             String name, Supplier<List<Supplier<CompletionStage<CommandConnection>>>> connectors, TimeSource time) {
         this.name = name;

@@ -291,7 +291,6 @@ public final class LettuceTransport extends ForwardingTransport {
     /** Settings of a transport with a client of its own. Not safe for use by many threads. */
     public static final class Builder {
 
-        static final Duration COMMAND_TIMEOUT = CommandTimeout.DEFAULT;
         static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
         private final RedisURI uri;

@@ -33,7 +33,7 @@ final class SentinelConnector {
                 .map(sentinel -> sentinel(client, sentinel, attempt.timeout(), commandTimeout))
                 .toList();
         return PrimaryTransport.connect(
-                new Sentinels(uri.getSentinelMasterId(), sentinels, TimeSource.system()),
+                new Sentinels(uri.getSentinelMasterId(), () -> sentinels, TimeSource.system()),
                 new LettuceConnector(
                         client, primaryTemplate(uri, attempt.timeout()), attempt.timeout(), commandTimeout),
                 attempt);

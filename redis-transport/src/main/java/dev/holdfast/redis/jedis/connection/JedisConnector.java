@@ -83,7 +83,8 @@ public record JedisConnector(
             List<Supplier<CompletionStage<CommandConnection>>> sentinels = uri.hosts().stream()
                     .<Supplier<CompletionStage<CommandConnection>>>map(host -> () -> toSentinels.connect(host))
                     .toList();
-            return PrimaryTransport.connect(new Sentinels(primary, sentinels, TimeSource.system()), this, attempt);
+            return PrimaryTransport.connect(
+                    new Sentinels(primary, () -> sentinels, TimeSource.system()), this, attempt);
         }
         if (uri.hosts().size() == 1) {
             Address host = uri.hosts().get(0);

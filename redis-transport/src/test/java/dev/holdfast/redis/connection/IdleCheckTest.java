@@ -1,0 +1,49 @@
+package dev.holdfast.redis.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.holdfast.lock.testing.FailingTime;
+import dev.holdfast.lock.testing.FailingTime.InjectedError;
+import dev.holdfast.lock.testing.VirtualTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An {@link Error} while a connection is validated. */
+class IdleCheckTest implements CommandConnection {
+
+    private final FailingTime time = new FailingTime(new VirtualTime());
+    private final IdleCheck check = new IdleCheck(this, time, () -> {});
+    private final List<String> sent = new ArrayList<>();
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aCommandWhosePingThrewIsNeverSentAndTheNextOneIs(int call) {
+        time.failCall(call);
+        assertThatThrownBy(() -> check.afterPing(() -> command(List.of("first"))))
+                .isInstanceOf(InjectedError.class);
+        assertThat(check.afterPing(() -> command(List.of("next")))).isCompleted();
+        assertThat(sent).containsExactly("PING", "next");
+    }
+
+    @Override
+    public CompletionStage<List<String>> command(List<String> parts) {
+        sent.addAll(parts);
+        return CompletableFuture.completedFuture(List.of());
+    }
+
+    @Override
+    public boolean isUp() {
+        return true;
+    }
+
+    @Override
+    public void drop() {}
+
+    @Override
+    public void close() {}
+}
