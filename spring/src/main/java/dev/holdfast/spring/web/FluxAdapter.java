@@ -1,10 +1,7 @@
 package dev.holdfast.spring.web;
 
 import java.security.Principal;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.springframework.aop.framework.AopInfrastructureBean;
@@ -50,11 +47,7 @@ final class FluxAdapter implements HandlerAdapter, Ordered, AopInfrastructureBea
     public Mono<HandlerResult> handle(ServerWebExchange exchange, Object handler) {
         HandlerMethod method = (HandlerMethod) handler;
         Terms terms = handlers.of(method.getMethod()).orElseThrow();
-        List<String> lines = new ArrayList<>();
-        exchange.getRequest().getHeaders().forEach((name, values) -> {
-            // The iteration of some servers has the name once for each line.
-            if (name.equalsIgnoreCase(IdempotencyKey.HEADER) && lines.isEmpty()) lines.addAll(values);
-        });
+        List<String> lines = exchange.getRequest().getHeaders().getOrEmpty(IdempotencyKey.HEADER);
         if (IdempotencyKey.isAbsent(lines))
             return terms.required() ? refuse(Problem.NO_KEY, exchange) : next(exchange, method);
         IdempotencyKey key = IdempotencyKey.parse(lines);
@@ -129,14 +122,12 @@ final class FluxAdapter implements HandlerAdapter, Ordered, AopInfrastructureBea
 
     private static Terms.Request describe(ServerWebExchange exchange, String user) {
         ServerHttpRequest request = exchange.getRequest();
-        Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-        request.getHeaders().forEach((name, values) -> values.forEach(value -> headers.putIfAbsent(name, value)));
         return new Terms.Request(
                 request.getMethod().name(),
                 request.getURI().getRawPath(),
                 request.getURI().getRawQuery(),
                 user,
-                headers,
+                request.getHeaders(),
                 exchange.getAttributes());
     }
 }

@@ -2,7 +2,9 @@ package dev.holdfast.spring.web;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.expression.BeanFactoryResolver;
@@ -56,7 +58,9 @@ final class KeyScope {
     String evaluate(Terms.Request request) {
         StandardEvaluationContext context = new StandardEvaluationContext();
         context.setBeanResolver(new BeanFactoryResolver(beans));
-        context.setVariable("headers", request.headers());
+        Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        request.headers().forEach((name, values) -> values.forEach(value -> headers.putIfAbsent(name, value)));
+        context.setVariable("headers", headers);
         context.setVariable("attributes", request.attributes());
         List<String> values = new ArrayList<>();
         for (Expression part : parts) {

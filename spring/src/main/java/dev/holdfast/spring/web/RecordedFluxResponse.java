@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -103,7 +104,7 @@ final class RecordedFluxResponse extends ServerHttpResponseDecorator {
         Attempt begun = attempt;
         if (begun == null) return super.writeAndFlushWith(body);
         if (begun.isRefused()) return writeWith(Flux.from(body).concatMap(each -> each));
-        Head head = head();
+        Function<byte[], StoredResponse> head = head();
         AtomicReference<@Nullable Throwable> failed = new AtomicReference<>();
         ByteArrayOutputStream copy = new ByteArrayOutputStream();
         Supplier<StoredResponse> own =
@@ -173,12 +174,8 @@ final class RecordedFluxResponse extends ServerHttpResponseDecorator {
         return response.writeWith(buffer(content, response));
     }
 
-    private interface Head {
-        StoredResponse apply(byte[] body);
-    }
-
     /** Status and headers as they are now, before the server adds its own. */
-    private Head head() {
+    private Function<byte[], StoredResponse> head() {
         int status = Objects.requireNonNullElse(getStatusCode(), HttpStatusCode.valueOf(200))
                 .value();
         List<StoredResponse.Header> headers = StoredResponse.changed(before, snapshot());

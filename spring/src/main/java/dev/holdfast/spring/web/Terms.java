@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
 
 /**
  * What the annotation of one handler asks for, and how its keys are formed. Older versions used an unscoped key, without
@@ -31,7 +32,7 @@ record Terms(boolean required, String application, KeyScope scope, IdempotencyGu
             String path,
             @Nullable String query,
             String user,
-            Map<String, String> headers,
+            HttpHeaders headers,
             Map<String, Object> attributes) {}
 
     CompletableFuture<Attempt> begin(IdempotencyKey key, Request request, Fingerprint body) {

@@ -5,15 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.holdfast.Holdfast;
 import dev.holdfast.spring.HoldfastMethods;
 import dev.holdfast.spring.Idempotent;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.reactive.result.method.annotation.RequestMappingHandlerAdapter;
 import org.springframework.web.reactive.result.method.annotation.RequestMappingHandlerMapping;
 import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 
-/** An annotation that cannot work stops the start. */
+/** An annotation that cannot work stops the start, and one that is not used changes nothing. */
 class IdempotentStartTest {
 
     private final ReactiveWebApplicationContextRunner withoutBoot = new ReactiveWebApplicationContextRunner()
@@ -44,6 +48,32 @@ class IdempotentStartTest {
     void aScopeMustDependOnTheRequest() {
         assertRefused(withBoot, ConstantScope.class, "the same for all requests");
         assertRefused(withBoot, ArgumentScope.class, "names #tenant");
+    }
+
+    @Test
+    void transactionsAreWatchedOnlyIfAHandlerIsIdempotent() {
+        ReactiveWebApplicationContextRunner runner = withBoot.withBean(Shop.FailingCommits.class);
+        runner.run(
+                context -> assertThat(context.getBean(Shop.FailingCommits.class).getTransactionExecutionListeners())
+                        .noneMatch(Commits.class::isInstance));
+        runner.withBean(Plain.class)
+                .run(context -> assertThat(
+                                context.getBean(Shop.FailingCommits.class).getTransactionExecutionListeners())
+                        .anyMatch(Commits.class::isInstance));
+    }
+
+    @Test
+    void theCacheOfWebFluxIsFilledOnlyIfAMethodIsRateLimited() {
+        ReactiveWebApplicationContextRunner runner =
+                withBoot.withBean(RequestMappingHandlerAdapter.class).withBean(Plain.class);
+        runner.run(context -> assertThat(exceptionHandlers(context)).isEmpty());
+        runner.withBean(Shop.Catalog.class)
+                .run(context -> assertThat(exceptionHandlers(context)).hasSize(1));
+    }
+
+    private static Map<?, ?> exceptionHandlers(ApplicationContext context) {
+        return (Map<?, ?>) new DirectFieldAccessor(context.getBean(RequestMappingHandlerAdapter.class))
+                .getPropertyValue("methodResolver.exceptionHandlerCache");
     }
 
     @RestController
