@@ -1,6 +1,7 @@
 package dev.holdfast.spring.web;
 
 import java.security.Principal;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -47,7 +48,12 @@ final class FluxAdapter implements HandlerAdapter, Ordered, AopInfrastructureBea
     public Mono<HandlerResult> handle(ServerWebExchange exchange, Object handler) {
         HandlerMethod method = (HandlerMethod) handler;
         Terms terms = handlers.of(method.getMethod()).orElseThrow();
-        List<String> lines = exchange.getRequest().getHeaders().getOrEmpty(IdempotencyKey.HEADER);
+        List<String> lines = new ArrayList<>();
+        // HttpHeaders.get has another signature in Spring 6. The iteration of some servers has the name once for each
+        // line.
+        exchange.getRequest().getHeaders().forEach((name, values) -> {
+            if (name.equalsIgnoreCase(IdempotencyKey.HEADER) && lines.isEmpty()) lines.addAll(values);
+        });
         if (IdempotencyKey.isAbsent(lines))
             return terms.required() ? refuse(Problem.NO_KEY, exchange) : next(exchange, method);
         IdempotencyKey key = IdempotencyKey.parse(lines);

@@ -130,6 +130,11 @@ final class MvcAdapter implements HandlerAdapter, Ordered, SmartInitializingSing
         }
     }
 
+    /** Spring 6 calls this for each GET. */
+    public long getLastModified(HttpServletRequest request, Object handler) {
+        return -1;
+    }
+
     private static @Nullable ModelAndView refuse(Problem problem, HttpServletResponse response) throws Exception {
         RecordedResponse.send(problem.response(), response);
         return null;
