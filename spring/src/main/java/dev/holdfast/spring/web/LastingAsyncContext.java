@@ -10,11 +10,12 @@ import jakarta.servlet.ServletResponse;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.springframework.web.context.request.async.WebAsyncManager;
+import org.springframework.web.context.request.async.WebAsyncUtils;
 
 /**
  * Keeps an asynchronous request alive after its client has gone, until the real result is there to be rendered and stored.
@@ -30,10 +31,9 @@ final class LastingAsyncContext implements AsyncContext {
     /** For a request without a timeout: the servlet API's default. */
     private static final long DEFAULT_WAIT_MILLIS = 30_000;
 
-    private static final long ERROR_WAIT_MILLIS = 2_000;
-
     private final AsyncContext context;
     private final RecordedResponse response;
+    private final WebAsyncManager results;
 
     /** Set by what comes first: the result, or the error. */
     private final AtomicBoolean decided = new AtomicBoolean();
@@ -41,28 +41,27 @@ final class LastingAsyncContext implements AsyncContext {
     /** The dispatch, handed to the thread that waits in {@code onError}. Only that one may still use the context. */
     private final CompletableFuture<Runnable> ending = new CompletableFuture<>();
 
-    private final CountDownLatch errorReported = new CountDownLatch(1);
-
     private volatile boolean errorHidden = true;
 
     LastingAsyncContext(AsyncContext context, RecordedResponse response) {
         this.context = context;
         this.response = response;
+        this.results = WebAsyncUtils.getAsyncManager(context.getRequest());
         context.addListener(new First());
     }
 
     private void end(Runnable action) {
-        if (response.isClientGone()) awaitError();
+        // After a failed write Tomcat may drop the dispatch, and end the request without notifying a listener.
+        if (response.isClientGone()) finish();
         if (decided.compareAndSet(false, true) || !ending.complete(action)) action.run();
     }
 
-    /** The container reports a failed write on another thread, and drops a dispatch that comes just before that. */
-    private void awaitError() {
+    private void finish() {
         try {
-            if (!errorReported.await(ERROR_WAIT_MILLIS, TimeUnit.MILLISECONDS))
-                LOG.log(Level.DEBUG, "The container has not reported a failed write");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            if (results.getConcurrentResult() instanceof Throwable) response.fail();
+            else response.finish();
+        } catch (IOException e) {
+            LOG.log(Level.DEBUG, "The client of a stored response has gone", e);
         }
     }
 
@@ -71,9 +70,7 @@ final class LastingAsyncContext implements AsyncContext {
 
         @Override
         public void onError(AsyncEvent event) {
-            boolean first = decided.compareAndSet(false, true);
-            errorReported.countDown();
-            if (!first) return;
+            if (!decided.compareAndSet(false, true)) return;
             long timeout = context.getTimeout();
             try {
                 ending.get(timeout > 0 ? timeout : DEFAULT_WAIT_MILLIS, TimeUnit.MILLISECONDS);
@@ -158,11 +155,7 @@ final class LastingAsyncContext implements AsyncContext {
     /** A handler that completes the request itself causes no further dispatch. */
     @Override
     public void complete() {
-        try {
-            response.finish();
-        } catch (IOException e) {
-            LOG.log(Level.DEBUG, "The client of a stored response has gone", e);
-        }
+        finish();
         end(context::complete);
     }
 
