@@ -1,5 +1,6 @@
 package dev.holdfast.spring.web;
 
+import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopInfrastructureBean;
+import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -27,6 +29,8 @@ import reactor.core.publisher.Mono;
 final class Commits
         implements BeanPostProcessor, SmartInitializingSingleton, TransactionExecutionListener, AopInfrastructureBean {
 
+    private static final System.Logger LOG = System.getLogger("dev.holdfast.spring");
+
     private static final boolean REACTOR =
             ClassUtils.isPresent("reactor.core.publisher.Mono", Commits.class.getClassLoader());
 
@@ -43,12 +47,17 @@ final class Commits
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // A bean that refuses the change is not watched.
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (bean instanceof ConfigurableTransactionManager || bean instanceof Advised)
-            needed.thenAccept(yes -> {
-                if (yes) watch(bean);
-            });
+        // A scoped proxy would create its target, which comes here by itself.
+        if (bean instanceof ScopedObject
+                || !(bean instanceof ConfigurableTransactionManager || bean instanceof Advised)) return bean;
+        needed.thenAccept(yes -> {
+                    if (yes) watch(bean);
+                })
+                .exceptionally(failure -> {
+                    LOG.log(Level.WARNING, "@Idempotent does not see the commits of the bean '" + name + "'", failure);
+                    return null;
+                });
         return bean;
     }
 
