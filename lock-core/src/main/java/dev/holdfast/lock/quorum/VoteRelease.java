@@ -59,8 +59,8 @@ final class VoteRelease {
     }
 
     /**
-     * Whether the member held the vote, or may have held it. Completes when the member answers, and never if it does
-     * not.
+     * Whether the member held the vote, or may have held it. Completes when the member answers, or with false when
+     * the vote has expired.
      */
     CompletionStage<Boolean> answer() {
         return answer;
@@ -71,7 +71,8 @@ final class VoteRelease {
         if (failure != null) {
             mayBeReleased |= Futures.cause(failure) instanceof OutcomeUnknownException;
             long pause = RETRY.nanos(failures++);
-            if (now - expiry < 0 && !member.isClosed()) quorum.time.schedule(pause, this::start);
+            if (now - expiry >= 0) answer.complete(false);
+            else if (!member.isClosed()) quorum.time.schedule(pause, this::start);
         } else {
             answer.complete(mayBeReleased || Boolean.TRUE.equals(held));
             if (repeatsLeft-- > 0) quorum.time.schedule(REPEAT_PAUSE, this::start);

@@ -134,6 +134,20 @@ class QuorumLeaseStoreTest {
         assertThat(quorum.membersInUse()).isZero();
     }
 
+    /** Otherwise the engine retries the removal of a waiter for minutes, although nothing is sent any more. */
+    @Test
+    void aReleaseThatMissedTheMajorityEndsWhenTheVotesHaveExpired() {
+        Client client = quorum.client();
+        LockLease held = acquired(quorum.client());
+        var waiter = client.locks.lock("a", options()).acquireAsync().toCompletableFuture();
+        quorum.time.advance(Duration.ofSeconds(1));
+        client.connections.forEach(each -> each.fault(Fault.REFUSED));
+        waiter.cancel(false);
+        held.close();
+        quorum.time.advance(Duration.ofMinutes(3));
+        assertThat(quorum.time.pending()).isZero();
+    }
+
     // ---- tokens
 
     @Test
