@@ -162,10 +162,6 @@ final class StoreLease implements Runnable {
         end = deadline.nanos();
     }
 
-    long grant() {
-        return grant;
-    }
-
     /** Whether the grant's number, which contains the store's time, is far ahead of our clock. One of the two is wrong, or was. */
     boolean isFromTheFuture() {
         return grant / 1000 - client.time.wallMillis() > CLOCKS_DIFFER;

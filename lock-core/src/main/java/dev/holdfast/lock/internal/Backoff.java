@@ -17,16 +17,4 @@ public record Backoff(Duration shortest, Duration longest) {
                 ? longest.toNanos()
                 : Math.min(longest.toNanos(), first << failures);
     }
-
-    /**
-     * As {@link #nanos(int)}, with jitter: the pause is shortened, so that clients which failed together do not retry
-     * together.
-     *
-     * @param failures failures in a row before this one, from 0
-     * @param part the part of the pause that is taken away, from 0 to 1; random, except in tests
-     */
-    public long nanos(int failures, double part) {
-        long pause = nanos(failures);
-        return pause - (long) (pause * part);
-    }
 }

@@ -21,10 +21,4 @@ class BackoffTest {
         Backoff days = new Backoff(Duration.ofDays(1), Duration.ofDays(365));
         assertThat(IntStream.range(0, 200).mapToLong(days::nanos)).isSorted().allMatch(pause -> pause > 0);
     }
-
-    @Test
-    void jitterShortensThePause() {
-        assertThat(backoff.nanos(1, 0)).isEqualTo(40);
-        assertThat(backoff.nanos(1, 0.5)).isEqualTo(20);
-    }
 }
