@@ -262,7 +262,7 @@ final class CommandPipeline {
     }
 
     private CompletableFuture<Answer> send(Batch batch) {
-        Duration expiry = batch.options().expiry().orElse(Duration.ZERO);
+        Duration expiry = batch.options().expiry;
         return Futures.ask(() -> engine.store.apply(new Request(name, batch.operation(), expiry, batch.ticket)));
     }
 

@@ -20,18 +20,19 @@ public final class CounterOptions {
     /** Maximum session retention: 24 h. */
     public static final Duration MAX_RETENTION = Duration.ofHours(24);
 
-    private static final CounterOptions DEFAULTS = new CounterOptions(false, Duration.ofMinutes(5), null, null);
+    private static final CounterOptions DEFAULTS =
+            new CounterOptions(false, Duration.ofMinutes(5), Duration.ZERO, null);
 
     private final boolean exactlyOnce;
     private final Duration sessionRetention;
-    private final @Nullable Duration expiry;
+
+    /** As in {@link dev.holdfast.counter.spi.Request}. */
+    final Duration expiry;
+
     private final @Nullable Durability durability;
 
     private CounterOptions(
-            boolean exactlyOnce,
-            Duration sessionRetention,
-            @Nullable Duration expiry,
-            @Nullable Durability durability) {
+            boolean exactlyOnce, Duration sessionRetention, Duration expiry, @Nullable Durability durability) {
         this.exactlyOnce = exactlyOnce;
         this.sessionRetention = sessionRetention;
         this.expiry = expiry;
@@ -83,6 +84,18 @@ public final class CounterOptions {
     }
 
     /**
+     * With a TTL for a fixed window, instead of {@link #withExpiry}. A write through the handle sets it, atomically, only
+     * if the counter has no TTL, as the write that creates it does. Later writes leave it.
+     *
+     * @param expiry from 1 ms to {@link AtomicCounter#MAX_EXPIRY}, rounded down to milliseconds
+     * @return a copy with this setting
+     */
+    public CounterOptions withFixedExpiry(Duration expiry) {
+        return new CounterOptions(
+                exactlyOnce, sessionRetention, checkExpiry(expiry).negated(), durability);
+    }
+
+    /**
      * With a durability: every change through the handle, commits of reservations included, waits until as many replicas
      * have it. So a failover does not take back what was sold. Costs one more round trip, to the replicas and back. If
      * too few of them confirm in time, the call fails with {@link dev.holdfast.lock.DurabilityException}; the change is
@@ -112,7 +125,12 @@ public final class CounterOptions {
 
     /** {@return the time without a write after which the counter is deleted, if any} */
     public Optional<Duration> expiry() {
-        return Optional.ofNullable(expiry);
+        return Optional.of(expiry).filter(ttl -> ttl.toMillis() > 0);
+    }
+
+    /** {@return the TTL that a write sets only if the counter has none, if any} */
+    public Optional<Duration> fixedExpiry() {
+        return Optional.of(expiry).filter(Duration::isNegative).map(Duration::negated);
     }
 
     /** {@return the copies that every change waits for, if any} */
@@ -126,7 +144,7 @@ public final class CounterOptions {
                 || other instanceof CounterOptions that
                         && exactlyOnce == that.exactlyOnce
                         && sessionRetention.equals(that.sessionRetention)
-                        && Objects.equals(expiry, that.expiry)
+                        && expiry.equals(that.expiry)
                         && Objects.equals(durability, that.durability);
     }
 
@@ -137,7 +155,8 @@ public final class CounterOptions {
 
     @Override
     public String toString() {
-        return "CounterOptions[exactlyOnce=" + exactlyOnce + ", sessionRetention=" + sessionRetention + ", expiry="
-                + expiry + (durability == null ? "" : ", durability=" + durability) + ']';
+        return "CounterOptions[exactlyOnce=" + exactlyOnce + ", sessionRetention=" + sessionRetention
+                + fixedExpiry().map(ttl -> ", fixedExpiry=" + ttl).orElse(", expiry=" + expiry().orElse(null))
+                + (durability == null ? "" : ", durability=" + durability) + ']';
     }
 }

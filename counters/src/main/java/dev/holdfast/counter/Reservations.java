@@ -36,7 +36,7 @@ final class Reservations {
         this.steps = engine.steps;
         this.bounds = bounds;
         this.engine = engine;
-        this.expiry = options.expiry().orElse(Duration.ZERO);
+        this.expiry = options.expiry;
         this.retention = answerRetention(options.sessionRetention(), Duration.ofNanos(engine.patience));
     }
 

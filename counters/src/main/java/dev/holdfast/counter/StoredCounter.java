@@ -144,9 +144,8 @@ final class StoredCounter implements AtomicCounter {
     }
 
     private CompletionStage<Long> beginning(long value) {
-        Duration expiry = options.expiry().orElse(Duration.ZERO);
         CompletionStage<Long> begun = engine.steps
-                .repeatable("counter \"" + name + '"', () -> engine.store.initialize(name, value, expiry))
+                .repeatable("counter \"" + name + '"', () -> engine.store.initialize(name, value, options.expiry))
                 .thenApply(answer -> {
                     if (answer instanceof Answer.NotANumber nan) throw new NotANumberException(name, nan.found());
                     return ((Answer.Done) answer).value();

@@ -109,7 +109,7 @@ final class CounterEntry extends ExpiringMap.Item {
 
     private void write(long update, long expiry, long now) {
         value = update;
-        if (expiry > 0) expiresAt = now + expiry;
+        if (expiry > 0 || (expiry < 0 && expiresAt == null)) expiresAt = now + Math.abs(expiry);
     }
 
     private Answer addWithin(Operation.AddWithin within, Request request, long now) {
@@ -126,11 +126,11 @@ final class CounterEntry extends ExpiringMap.Item {
         return new Answer.Within(before, reserved.total(), lapsed);
     }
 
-    /** Returns the units of lapsed reservations to the value, and returns their number. */
+    /** Returns the units of lapsed reservations to the value, if it exists, and returns their number. */
     private long lapse(long expiry, long now) {
         long present = value == null ? 0 : value;
         ReservationTable.Lapse lapse = reserved.lapse(present, now);
-        if (lapse.value() != present) write(lapse.value(), expiry, now);
+        if (value != null && lapse.value() != present) write(lapse.value(), expiry, now);
         return lapse.units();
     }
 
@@ -157,8 +157,8 @@ final class CounterEntry extends ExpiringMap.Item {
         Verdict verdict = reserved.verdict(id);
         if (verdict != Verdict.HELD) return new State(verdict, present, lapsed, null);
         long after = reserved.end(id, commit, present, now + retention);
-        if (!commit) write(after, expiry, now);
-        return new State(reserved.verdict(id), after, lapsed, null);
+        if (!commit && value != null) write(after, expiry, now);
+        return new State(reserved.verdict(id), value == null ? 0 : value, lapsed, null);
     }
 
     State renew(String id, long lease, long expiry, long now) {

@@ -41,8 +41,8 @@ record Verb(Scripts scripts, boolean bounded, List<String> operands) {
 
         static Scripts of(String file) {
             return new Scripts(
-                    Script.load(Verb.class, "counter_plain.lua", file),
-                    Script.load(Verb.class, "counter_once.lua", file));
+                    Script.load(Verb.class, "counter_ttl.lua", "counter_plain.lua", file),
+                    Script.load(Verb.class, "counter_ttl.lua", "counter_once.lua", file));
         }
 
         Scripts allowOom() {

@@ -10,7 +10,7 @@
 -- returns  {nan, what is there, request}
 --          {unknown, '', request}         see counter_once.lua
 --          what is remembered             see counter_once.lua
---          else goes on to the verb, with value, total, reservation, give_back, until_ms and conclude
+--          else goes on to the verb, with value, absent, total, reservation, give_back, until_ms and conclude
 --
 -- Nothing is written before the operation concludes: until then, lapsed reservations are only taken into account. One
 -- script, because nobody may see or take units twice. Each operation settles the 500 oldest lapsed reservations at
@@ -23,7 +23,7 @@ local known = recall()
 if known then
   return known
 end
-local digits, other = read()
+local digits, other, absent = read()
 if not digits then
   return other
 end
@@ -78,7 +78,7 @@ local before = {value, total}
 local gone = {}
 
 -- Adds the units to the value, no further than to the maximum they were reserved under, and returns them; nil if there
--- are none.
+-- are none. A counter that has expired or was reset takes none: it would come back without its TTL.
 local function give_back(standing)
   local units, maximum = string.match(standing or '', '^(%d+) (-?%d+)$')
   if not units then
@@ -87,7 +87,7 @@ local function give_back(standing)
   units = number(units)
   total = total - units
   local room = number(maximum) - value
-  if ZERO < room then
+  if ZERO < room and not absent then
     value = value + (room < units and room or units)
   end
   return units

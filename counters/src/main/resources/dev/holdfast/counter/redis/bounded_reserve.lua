@@ -1,5 +1,5 @@
 -- bounded_reserve.lua: takes units off the value for a time.
---+ counter_plain.lua counter_value.lua bounded_number.lua noun_refusal.lua bounded_begin.lua
+--+ counter_ttl.lua counter_plain.lua counter_value.lua bounded_number.lua noun_refusal.lua bounded_begin.lua
 --
 -- KEYS     see bounded_begin.lua, without a slot
 -- ARGV[1]  expiry     see counter_value.lua

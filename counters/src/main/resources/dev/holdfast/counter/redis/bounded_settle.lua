@@ -1,5 +1,5 @@
 -- bounded_settle.lua: ends a reservation, for good or by giving its units back.
---+ counter_plain.lua counter_value.lua bounded_number.lua noun_refusal.lua bounded_begin.lua
+--+ counter_ttl.lua counter_plain.lua counter_value.lua bounded_number.lua noun_refusal.lua bounded_begin.lua
 --
 -- KEYS     see bounded_begin.lua, without a slot
 -- ARGV[1]  expiry     see counter_value.lua
@@ -30,4 +30,4 @@ end
 if ARGV[3] == 'committed' then
   value = was
 end
-return conclude(ARGV[3], ARGV[3] == 'back', ARGV[2], ARGV[3], until_ms(ARGV[4]), value)
+return conclude(ARGV[3], ARGV[3] == 'back' and not absent, ARGV[2], ARGV[3], until_ms(ARGV[4]), value)

@@ -288,6 +288,42 @@ public abstract class AtomicCounterContract extends NounContract {
 
     @ParameterizedTest
     @MethodSource("bothModes")
+    void aFixedExpiryIsSetOnlyIfTheCounterHasNone(CounterOptions mode) {
+        Counters client = client();
+        CounterOptions brief = mode.withFixedExpiry(Duration.ofMillis(100));
+        CounterOptions lasting = mode.withFixedExpiry(Duration.ofHours(1));
+        List<Consumer<AtomicCounter>> writes = List.of(
+                AtomicCounter::increment,
+                one -> one.set(3),
+                one -> one.initialize(3),
+                one -> one.updateMax(one.get() + 5),
+                one -> one.compareAndSet(one.get(), 5),
+                one -> result(one.addAsync(-1)
+                        .thenCombine(one.addAsync(-1).thenCombine(one.addAsync(3), Long::sum), Long::sum)));
+        for (int i = 0; i < writes.size(); i++) {
+            writes.get(i).accept(client.counter(name + "brief" + i, brief));
+            writes.get(i).accept(client.counter(name + "lasting" + i, lasting));
+            writes.get(i).accept(client.counter(name + "lasting" + i, brief));
+        }
+        counter.set(7);
+        client.counter(name, brief).increment();
+        fixture.until(() -> counter.get() == 0);
+        for (int i = 0; i < writes.size(); i++) {
+            assertThat(client.counter(name + "brief" + i).get()).isZero();
+            assertThat(client.counter(name + "lasting" + i).get()).isNotZero();
+        }
+    }
+
+    @Test
+    void aFixedWindowEndsHoweverOftenItIsWritten() {
+        CounterOptions window = CounterOptions.defaults().withFixedExpiry(Duration.ofSeconds(1));
+        AtomicCounter calls = client().counter(name, window);
+        calls.add(1_000_000);
+        fixture.until(() -> calls.increment() < 1_000_000);
+    }
+
+    @ParameterizedTest
+    @MethodSource("bothModes")
     void theExpiryOptionStartsAnewWithEveryWrite(CounterOptions mode) {
         Counters client = client();
         AtomicCounter brief = client.counter(name, mode.withExpiry(Duration.ofMillis(300)));

@@ -188,6 +188,16 @@ public abstract class BoundedCounterContract extends NounContract {
         assertThat(result(stages.get(4))).isEqualTo(done(-1, -1, 9));
     }
 
+    @ParameterizedTest
+    @MethodSource("bothModes")
+    void aFixedExpiryIsSetByTheFirstChangeOnly(CounterOptions mode) {
+        BoundedCounter window = client.bounded(name, 0, 1_000_000, mode.withFixedExpiry(Duration.ofSeconds(1)));
+        window.tryAdd(100_000);
+        fixture.until(() -> window.tryAdd(1).value() < 100_000);
+        window.addSaturating(100_000);
+        fixture.until(() -> window.addSaturating(1).value() < 100_000);
+    }
+
     @Test
     void anExpiryStartsWithEachChangeAndNotWithARefusal() {
         CounterOptions options = CounterOptions.defaults().withExpiry(Duration.ofMillis(300));

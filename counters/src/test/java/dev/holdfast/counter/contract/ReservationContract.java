@@ -198,11 +198,28 @@ public abstract class ReservationContract extends NounContract {
         plain.set(50);
         another.cancel();
         assertThat(stock.get()).as("outside already").isEqualTo(50);
-        plain.set(10);
-        Reservation third = reserve(4);
-        plain.reset();
-        third.cancel();
-        assertThat(stock.get()).as("added to what is there").isEqualTo(4);
+    }
+
+    @Test
+    void unitsThatReturnToAnExpiredCounterAreDropped() {
+        Reservation cancelled = reserve(4);
+        stock.reserve(3, Duration.ofSeconds(1)).orElseThrow();
+        plain.expireAfter(Duration.ofMillis(1));
+        fixture.until(() -> plain.get() == 0);
+        assertThat(cancelled.cancel()).isEqualTo(Settlement.CANCELLED);
+        fixture.until(() -> stock.get() == 0 && !lapsed.isEmpty());
+        assertThat(plain.initialize(10)).as("the counter has not come back").isEqualTo(10);
+        assertThat(stock.get()).isEqualTo(10);
+    }
+
+    @Test
+    void aReservationSetsAFixedExpiryThatItsReturnLeaves() {
+        CounterOptions window = CounterOptions.defaults().withFixedExpiry(Duration.ofSeconds(1));
+        BoundedCounter quota = client.bounded(name, 0, 10, window);
+        fixture.until(() -> {
+            quota.reserve(1).ifPresent(Reservation::close);
+            return plain.get() == 0;
+        });
     }
 
     @Test

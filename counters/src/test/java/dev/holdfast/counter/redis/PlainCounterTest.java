@@ -52,6 +52,17 @@ class PlainCounterTest extends ThroughAProxy {
     }
 
     @Test
+    void aFixedWindowIsSharedWithIncrAndExpire() {
+        CounterOptions window = CounterOptions.defaults().withFixedExpiry(Duration.ofDays(1));
+        Counters counters = namespaced();
+        server.command("SET", "theirs", "1", "EX", "1000");
+        assertThat(counters.plainCounter("theirs", window).increment()).isEqualTo(2);
+        assertThat(counters.plainCounter("ours", window).increment()).isOne();
+        assertThat(Long.parseLong(server.command("TTL", "theirs"))).isBetween(1L, 1000L);
+        assertThat(Long.parseLong(server.command("TTL", "ours"))).isBetween(1001L, 86_400L);
+    }
+
+    @Test
     void batchedAdditionsReachTheirOwnKeys() {
         Counters counters = namespaced();
         List<CompletableFuture<Long>> sums = IntStream.range(0, 300)
