@@ -121,7 +121,7 @@ final class RunCommand implements Callable<Integer> {
     private List<String> command = new ArrayList<>();
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() {
         List<String> arguments = spec == null
                 ? List.of()
                 : spec.root().commandLine().getParseResult().originalArgs();

@@ -90,6 +90,23 @@ class FlockParityTest {
     }
 
     @Test
+    void ctrlCStopsTheCallingScript() throws Exception {
+        List<String> seen = compare("/bin/sh", (scripts, wrapper) -> {
+            scripts.script("job", "echo $$ >job.pid\nexec sleep 100");
+            List<String> line = new ArrayList<>(
+                    List.of("env", "--default-signal", "bash", "-c", "\"$@\" ./job; echo went on >seen", "bash"));
+            line.addAll(wrapper);
+            Invocation script = scripts.start(line);
+            scripts.pid("job.pid");
+            Invocation.signal("INT", -script.pid());
+            assertThat(script.exitCode()).as(script.output()).isEqualTo(130);
+            return scripts.lines("seen");
+        });
+        assertThat(seen).isEmpty();
+        assertThat(server.command("EXISTS", "holdfast:{job}:lock")).isEqualTo("0");
+    }
+
+    @Test
     void theCommandGetsEachSignalOnceAndItsWorkerOnlyThoseOfTheGroup() throws Exception {
         List<String> seen = compare("/bin/sh", (scripts, wrapper) -> {
             String logging = "for s in HUP USR1 USR2 TERM; do trap \"echo $s >>$0.log\" $s; done\necho $$ >$0.pid\n";

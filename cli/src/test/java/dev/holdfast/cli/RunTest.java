@@ -11,6 +11,7 @@ import dev.holdfast.lock.redis.RedisLeaseStore;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.redis.jedis.JedisTransport;
 import dev.holdfast.redis.testing.RedisServer;
+import dev.holdfast.redis.testing.SecurityPage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,6 +117,34 @@ class RunTest {
                 assertThat(other.isHeld()).isTrue();
                 assertThat(exitCodeOf("--permits", "2", "gateway")).isEqualTo(ExitCode.BUSY);
             }
+        }
+    }
+
+    @Test
+    void aNameThatIsHeldAsTheOtherKindOfLockGetsAWarning() throws InterruptedException {
+        try (LockLease lock = locks.lock("plain").acquire();
+                LockLease reader = locks.readWriteLock("read").readLock().acquire()) {
+            assertThat(lock.isHeld() && reader.isHeld()).isTrue();
+            assertThat(outputOf("--shared", "plain")).contains("plain is also held without --shared");
+            assertThat(outputOf("read")).contains("read is also held with --shared");
+            assertThat(outputOf("--shared", "read")).isEmpty();
+        }
+    }
+
+    @Test
+    void aUserWithPermissionsForLocksOnlyCanRun() {
+        SecurityPage.allow(server, "only-locks", "secret", List.of("locks"));
+        assertThat(outputOf("--redis", server.uri("only-locks", "secret"), "mine"))
+                .doesNotContain("also held");
+    }
+
+    private String outputOf(String... options) {
+        List<String> line = new ArrayList<>(List.of("run"));
+        line.addAll(List.of(options));
+        line.addAll(List.of("--", "true"));
+        try (Invocation run = Invocation.start(server, directory, line.toArray(String[]::new))) {
+            assertThat(run.exitCode()).as(run.output()).isZero();
+            return run.output();
         }
     }
 

@@ -6,6 +6,7 @@ import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.ReleaseOutcome;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.spi.TimeSource;
 import java.nio.file.Path;
@@ -51,19 +52,26 @@ public final class HeldRun {
         this.limits = limits;
     }
 
-    /** Returns the exit code. */
-    public int run(int busyCode) throws InterruptedException {
+    /** Returns the exit code. If a signal to this process has ended the wait or the command, this process dies of it instead. */
+    public int run(int busyCode) {
+        int exitCode = runWithSignals(busyCode);
+        Signals.Received received = signal.get();
+        if (received != null && exitCode == ExitCode.ofSignal(received.number())) {
+            AsyncLog.flush();
+            Signals.dieOf(received);
+        }
+        return exitCode;
+    }
+
+    private int runWithSignals(int busyCode) {
         Thread main = Thread.currentThread();
         try (ProtectedCommand command = new ProtectedCommand(arguments)) {
             Runnable noMoreSignals = Signals.handle(received -> {
-                signal.compareAndSet(null, received);
+                signal.set(received);
                 if (command.pass(received)) return;
                 main.interrupt();
                 // Nothing runs yet. Whatever Redis still owes an answer for ends by itself.
-                TimeSource.system()
-                        .schedule(
-                                LAST_ANSWERS.toNanos(),
-                                () -> Runtime.getRuntime().halt(ExitCode.ofSignal(received.number())));
+                TimeSource.system().schedule(LAST_ANSWERS.toNanos(), () -> Signals.dieOf(received));
             });
             try {
                 return run(command, busyCode);

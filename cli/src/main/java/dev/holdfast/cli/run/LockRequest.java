@@ -6,11 +6,13 @@ import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.DistributedLock;
 import dev.holdfast.lock.DistributedReadWriteLock;
 import dev.holdfast.lock.DistributedSemaphore;
+import dev.holdfast.lock.HoldfastException;
 import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
 import java.util.Optional;
@@ -47,11 +49,11 @@ public record LockRequest(
             try {
                 lease = attempt(locks, left(start));
                 if (lease.isEmpty()) return lease;
-                // A release grants the name to the next in the queue for a moment only, until the first renewal.
+                if (permits == 0) warnIfOtherKindIsHeld(locks);
                 lease.get().ensureRemaining(atLeast);
                 return lease;
             } catch (LeaseLostException e) {
-                // This process stood still in that moment. Nothing has begun yet, so it can wait once more.
+                // This process has stalled since the grant. Nothing has begun yet, so it can wait once more.
                 lease.ifPresent(Lease::release);
             } catch (BackendUnavailableException | OutcomeUnknownException e) {
                 lease.ifPresent(Lease::release);
@@ -62,6 +64,19 @@ public record LockRequest(
                 reported = true;
                 Thread.sleep(RETRY_PAUSE.toMillis());
             }
+        }
+    }
+
+    /** With flock, a shared lock excludes the one without options. Here they have different keys. */
+    private void warnIfOtherKindIsHeld(Locks locks) {
+        boolean readWrite = shared || exclusive;
+        try {
+            if (locks.inspector().isHeld(readWrite ? Subject.lock(name) : Subject.writeLock(name)))
+                Console.message(
+                        "warning: " + name + " is also held " + (readWrite ? "without" : "with")
+                                + " --shared or --exclusive, which is a separate lock. Use one of these options in all commands");
+        } catch (HoldfastException e) {
+            // The user may have ACL permissions for one kind only.
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.holdfast.cli.run;
 
+import dev.holdfast.cli.ExitCode;
+import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -56,5 +58,24 @@ final class Signals {
         String dumps = System.getProperty("holdfast.dumps");
         if (dumps == null) return () -> {};
         return QuitSignal.handle(Path.of(dumps), () -> handler.accept(new Received("QUIT", 3)))::interrupt;
+    }
+
+    /** Ends this process by the signal: bash goes on with its script after Ctrl-C if the command exits, whatever the code. */
+    static void dieOf(Received received) {
+        try {
+            Class<?> signal = Class.forName("sun.misc.Signal");
+            Class<?> handlers = Class.forName("sun.misc.SignalHandler");
+            Object named = signal.getConstructor(String.class).newInstance(received.name());
+            signal.getMethod("handle", signal, handlers)
+                    .invoke(null, named, handlers.getField("SIG_DFL").get(null));
+            new ProcessBuilder("/bin/sh", "-c", "kill -s " + received.name() + " $PPID")
+                    .start()
+                    .onExit()
+                    .join();
+        } catch (ReflectiveOperationException | IOException e) {
+            // QUIT is refused.
+        }
+        // The first process of a container survives such a signal.
+        Runtime.getRuntime().halt(ExitCode.ofSignal(received.number()));
     }
 }
