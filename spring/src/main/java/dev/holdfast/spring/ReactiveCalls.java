@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.aopalliance.intercept.MethodInvocation;
 import org.reactivestreams.Publisher;
 import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
 import org.springframework.core.ReactiveAdapter;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -55,7 +56,8 @@ final class ReactiveCalls {
         try {
             MethodInvocation once =
                     invocation instanceof ProxyMethodInvocation proxied ? proxied.invocableClone() : invocation;
-            return adapter.toPublisher(once.proceed());
+            // The proxy's call has returned by now, and inner aspects bind their arguments from the exposed invocation.
+            return adapter.toPublisher(ExposeInvocationInterceptor.INSTANCE.invoke(once));
         } catch (Throwable e) {
             return Mono.error(e);
         }

@@ -9,11 +9,17 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Role;
 import org.springframework.resilience.annotation.ConcurrencyLimit;
 import org.springframework.resilience.annotation.EnableResilientMethods;
 import org.springframework.resilience.annotation.Retryable;
@@ -21,6 +27,7 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import reactor.core.publisher.Mono;
 
 /** Where the lock stands among the other annotations of a method. */
 class OrderOfAdviceTest {
@@ -118,6 +125,31 @@ class OrderOfAdviceTest {
         assertThat(orders.payElsewhere().get())
                 .isNotEqualTo("not locked")
                 .isNotEqualTo(Thread.currentThread().getName());
+    }
+
+    /** Reads the exposed invocation, as an AspectJ advice does to bind its arguments. */
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static final class InnerAspect extends DefaultPointcutAdvisor {
+        private static final long serialVersionUID = 1L;
+
+        InnerAspect() {
+            super(AnnotationMatchingPointcut.forMethodAnnotation(Locked.class), (MethodInterceptor) call -> Mono.just(
+                    ExposeInvocationInterceptor.currentInvocation().getMethod().getName()));
+        }
+    }
+
+    static class Reactive {
+        @Locked("order")
+        public Mono<String> pay() {
+            return Mono.empty();
+        }
+    }
+
+    @Test
+    void anAspectInsideTheLockOfAReactiveMethodSeesItsInvocation() {
+        try (AnnotationConfigApplicationContext application = Beans.with(InnerAspect.class, Reactive.class)) {
+            assertThat(application.getBean(Reactive.class).pay().block()).isEqualTo("pay");
+        }
     }
 
     @Test
