@@ -16,6 +16,14 @@
     <!-- As an application of this Spring Boot has them. -->
     <lettuce.version>${spring-boot.lettuce.version}</lettuce.version>
     <netty.version>${spring-boot.netty.version}</netty.version>
+    <!-- The libraries of ApplicationTest. -->
+    <application.spring-boot>${spring-boot.version}</application.spring-boot>
+    <application.springdoc>3.2.0</application.springdoc>
+    <application.spring-cloud>5.1.0</application.spring-cloud>
+    <application.resilience4j>resilience4j-spring-boot4</application.resilience4j>
+    <application.aspects>spring-boot-starter-aspectj</application.aspects>
+    <resilience4j.version>2.4.0</resilience4j.version>
+    <spring-retry.version>2.0.13</spring-retry.version>
   </properties>
 
   <dependencyManagement>
@@ -163,6 +171,34 @@
       <artifactId>spring-security-config</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Only what ApplicationTest compiles against. None of these triggers an auto-configuration. -->
+    <dependency>
+      <groupId>org.springframework.security</groupId>
+      <artifactId>spring-security-web</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-jdbc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.retry</groupId>
+      <artifactId>spring-retry</artifactId>
+      <version>${spring-retry.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.github.resilience4j</groupId>
+      <artifactId>resilience4j-annotations</artifactId>
+      <version>${resilience4j.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.aspectj</groupId>
+      <artifactId>aspectjrt</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <!-- Spring AOP treats suspending functions specially only if this is present. -->
       <groupId>org.jetbrains.kotlinx</groupId>
@@ -233,6 +269,51 @@
         </configuration>
       </plugin>
       <plugin>
+        <!-- For ApplicationTest, which has a class path of its own: these libraries would auto-configure all other tests. -->
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <excludedGroups>!application</excludedGroups>
+          <forkCount>1</forkCount>
+          <additionalClasspathDependencies>
+            <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-actuator</artifactId><version>${application.spring-boot}</version></dependency>
+            <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-security</artifactId><version>${application.spring-boot}</version></dependency>
+            <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-jdbc</artifactId><version>${application.spring-boot}</version></dependency>
+            <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-validation</artifactId><version>${application.spring-boot}</version></dependency>
+            <dependency><groupId>org.springframework.boot</groupId><artifactId>${application.aspects}</artifactId><version>${application.spring-boot}</version></dependency>
+            <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>${h2.version}</version></dependency>
+            <dependency><groupId>org.springframework.retry</groupId><artifactId>spring-retry</artifactId><version>${spring-retry.version}</version></dependency>
+            <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-context</artifactId><version>${application.spring-cloud}</version></dependency>
+            <dependency>
+              <groupId>io.github.resilience4j</groupId><artifactId>${application.resilience4j}</artifactId><version>${resilience4j.version}</version>
+              <exclusions>
+                <exclusion><groupId>org.springframework</groupId><artifactId>*</artifactId></exclusion>
+                <exclusion><groupId>org.springframework.boot</groupId><artifactId>*</artifactId></exclusion>
+              </exclusions>
+            </dependency>
+            <dependency>
+              <groupId>io.github.resilience4j</groupId><artifactId>resilience4j-reactor</artifactId><version>${resilience4j.version}</version>
+              <exclusions>
+                <exclusion><groupId>io.projectreactor</groupId><artifactId>*</artifactId></exclusion>
+              </exclusions>
+            </dependency>
+            <dependency>
+              <groupId>org.springdoc</groupId><artifactId>springdoc-openapi-starter-webmvc-api</artifactId><version>${application.springdoc}</version>
+              <exclusions>
+                <exclusion><groupId>org.springframework</groupId><artifactId>*</artifactId></exclusion>
+                <exclusion><groupId>org.springframework.boot</groupId><artifactId>*</artifactId></exclusion>
+              </exclusions>
+            </dependency>
+            <dependency>
+              <groupId>org.springdoc</groupId><artifactId>springdoc-openapi-starter-webflux-api</artifactId><version>${application.springdoc}</version>
+              <exclusions>
+                <exclusion><groupId>org.springframework</groupId><artifactId>*</artifactId></exclusion>
+                <exclusion><groupId>org.springframework.boot</groupId><artifactId>*</artifactId></exclusion>
+              </exclusions>
+            </dependency>
+          </additionalClasspathDependencies>
+        </configuration>
+      </plugin>
+      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
@@ -251,6 +332,53 @@
 
   <profiles>
     <profile>
+      <!-- The usual build: all other tests on the module's class path, then ApplicationTest on its own. -->
+      <id>all-tests</id>
+      <activation>
+        <property>
+          <name>!holdfast.spring-boot</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <excludedGroups>${excludedGroups},application</excludedGroups>
+                  <forkCount>${holdfast.forks}</forkCount>
+                  <additionalClasspathDependencies combine.self="override"/>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-cli</id>
+                <configuration>
+                  <excludedGroups>${excludedGroups},application</excludedGroups>
+                  <forkCount>${holdfast.forks}</forkCount>
+                  <additionalClasspathDependencies combine.self="override"/>
+                </configuration>
+              </execution>
+              <execution>
+                <id>application</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>**/ApplicationTest.java</include>
+                  </includes>
+                  <!-- The starters bring Logback. -->
+                  <classpathDependencyExcludes>org.slf4j:slf4j-nop</classpathDependencyExcludes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- The test of the application, with the same classes, on the libraries of another Spring Boot. -->
       <id>spring-boot</id>
       <activation>
@@ -258,6 +386,11 @@
           <name>holdfast.spring-boot</name>
         </property>
       </activation>
+      <properties>
+        <application.spring-boot>${holdfast.spring-boot}</application.spring-boot>
+        <application.springdoc>3.0.3</application.springdoc>
+        <application.spring-cloud>5.0.5</application.spring-cloud>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -279,27 +412,30 @@
                 <exclude>tools.jackson*:*</exclude>
                 <exclude>com.fasterxml.jackson*:*</exclude>
               </classpathDependencyExcludes>
-              <additionalClasspathDependencies>
-                <dependency>
-                  <groupId>org.springframework.boot</groupId>
-                  <artifactId>spring-boot-starter-data-redis</artifactId>
-                  <version>${holdfast.spring-boot}</version>
-                </dependency>
-                <dependency>
-                  <groupId>org.springframework.boot</groupId>
-                  <artifactId>spring-boot-starter-actuator</artifactId>
-                  <version>${holdfast.spring-boot}</version>
-                </dependency>
-                <dependency>
-                  <groupId>org.springframework.boot</groupId>
-                  <artifactId>spring-boot-starter-web</artifactId>
-                  <version>${holdfast.spring-boot}</version>
-                </dependency>
+              <additionalClasspathDependencies combine.children="append">
+                <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-web</artifactId><version>${application.spring-boot}</version></dependency>
+                <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-webflux</artifactId><version>${application.spring-boot}</version></dependency>
+                <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-data-redis</artifactId><version>${application.spring-boot}</version></dependency>
               </additionalClasspathDependencies>
             </configuration>
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <id>spring-boot-3</id>
+      <activation>
+        <property>
+          <name>holdfast.spring-boot</name>
+          <value>3.5.16</value>
+        </property>
+      </activation>
+      <properties>
+        <application.springdoc>2.9.1</application.springdoc>
+        <application.spring-cloud>4.3.0</application.spring-cloud>
+        <application.resilience4j>resilience4j-spring-boot3</application.resilience4j>
+        <application.aspects>spring-boot-starter-aop</application.aspects>
+      </properties>
     </profile>
   </profiles>
 </project>

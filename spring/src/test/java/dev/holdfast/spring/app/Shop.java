@@ -4,19 +4,25 @@ import dev.holdfast.spring.Locked;
 import dev.holdfast.spring.OnBusy;
 import dev.holdfast.spring.Permits;
 import dev.holdfast.spring.RunOnce;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.retry.annotation.EnableRetry;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
-import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.RestController;
 
-/** An application as its users write it: no word about Holdfast but the annotations. */
+/**
+ * An application as its users write it: no word about Holdfast but the annotations, and crowded with what real ones have.
+ * {@link Mvc} and {@link WebFlux} add the web layer.
+ */
 @SpringBootApplication(proxyBeanMethods = false)
 @EnableScheduling
-@RestController
+@EnableAsync
+@EnableRetry(order = 0)
 public class Shop implements Consumer<Runnable> {
 
     /** Runs of the job in all instances of this process. */
@@ -51,15 +57,16 @@ public class Shop implements Consumer<Runnable> {
         return work.get();
     }
 
+    @Async
+    @Locked("shipping")
+    public CompletableFuture<String> ship(Runnable work) {
+        work.run();
+        return CompletableFuture.completedFuture("shipped");
+    }
+
     @Override
     @Locked(value = "alone", onBusy = OnBusy.THROW)
     public void accept(Runnable work) {
         work.run();
-    }
-
-    @GetMapping("/alone")
-    @Locked(value = "alone", onBusy = OnBusy.THROW)
-    public String alone() {
-        return "";
     }
 }
