@@ -25,9 +25,9 @@ import java.lang.annotation.Target;
  *   <tr><td>503</td><td>if Redis is unavailable</td></tr>
  * </table>
  *
- * <p>A key is free again only if the method never began, or threw without a transaction having committed; a failed future,
- * {@code Mono} or commit counts as thrown. So the work must be undone when it throws, as by a rollback. Whatever the method
- * returns is stored, with any status. A client that disconnects stops nothing.
+ * <p>A key is free again only if the method never began, or threw without a transaction having committed. A failed future or
+ * {@code Mono} counts as thrown, and a commit with an unknown outcome as made. So the work must be undone when it throws, as by a
+ * rollback. Whatever the method returns is stored, with any status. A client that disconnects stops nothing.
  *
  * <p>A replay is sent after interceptors and Spring Security have admitted the caller; no other aspect sees it. Each application,
  * HTTP method, path, principal and {@linkplain #scope() scope} has keys of its own.

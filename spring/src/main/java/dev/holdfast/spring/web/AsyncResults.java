@@ -27,7 +27,8 @@ final class AsyncResults {
         if (result instanceof CompletableFuture<?> future)
             return future.whenComplete((value, failure) -> {
                 // A cancellation does not stop the work.
-                if (failure != null && !(Futures.cause(failure) instanceof CancellationException)) attempt.threw();
+                if (failure != null && !(Futures.cause(failure) instanceof CancellationException))
+                    attempt.threw(failure);
             });
         ReactiveAdapter adapter = ReactiveAdapterRegistry.getSharedInstance().getAdapter(result.getClass());
         return adapter == null ? result : Reactive.observed(result, adapter, attempt);
@@ -47,7 +48,7 @@ final class AsyncResults {
             // Enters for each subscription, since a retry advice subscribes again.
             Flux<Object> observed = Flux.from(adapter.toPublisher(result))
                     .doFirst(attempt::enter)
-                    .doOnError(failure -> attempt.threw())
+                    .doOnError(attempt::threw)
                     .contextWrite(context -> context.put(Attempt.class, attempt));
             return adapter.fromPublisher(adapter.isMultiValue() ? observed : observed.singleOrEmpty());
         }

@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * invocation alone, never from the HTTP status.
  *
  * <pre>
- *  begin ─┬─> CLAIMED ──enter──> BEGUN <──enter, threw──> FAILED
- *         │                        └───────committed────────┴──> COMMITTED
+ *  begin ─┬─> CLAIMED ──enter──> BEGUN <──enter, threw──> FAILED <──threw a rejection──┐
+ *         │                        └───────committing───────┴──────────────────> COMMITTING ──> COMMITTED
  *         └─> REFUSED ──enter──> INTERCEPTED
  * </pre>
  *
- * <p>{@link #end} stores the response in BEGUN and COMMITTED, frees the key in CLAIMED and FAILED, and replaces the response with
- * a replay or a problem in INTERCEPTED.
+ * <p>{@link #end} stores the response in BEGUN, COMMITTING and COMMITTED, frees the key in CLAIMED and FAILED, and replaces the
+ * response with a replay or a problem in INTERCEPTED.
  *
  * <p>The key is claimed before the invocation, because a synchronous method in WebFlux cannot wait for Redis. But a replay is
  * sent only to a caller who gets as far as {@link #enter}, past interceptors and method security.
@@ -41,6 +41,7 @@ final class Attempt {
         CLAIMED,
         BEGUN,
         FAILED,
+        COMMITTING,
         COMMITTED,
         REFUSED,
         INTERCEPTED,
@@ -127,17 +128,26 @@ final class Attempt {
             case REFUSED -> State.INTERCEPTED;
             default -> now;
         });
-        return next == State.BEGUN || next == State.COMMITTED;
+        return next != State.INTERCEPTED && next != State.ENDED;
     }
 
     /** The method threw, or its asynchronous result failed. */
-    void threw() {
-        state.compareAndSet(State.BEGUN, State.FAILED);
+    void threw(@Nullable Throwable failure) {
+        state.updateAndGet(now -> switch (now) {
+            case BEGUN -> State.FAILED;
+            case COMMITTING -> Commits.isRejection(failure) ? State.FAILED : State.COMMITTED;
+            default -> now;
+        });
     }
 
-    /** A transaction was committed. If the method has begun, no exception frees the key any more. */
+    /** A commit is about to be sent. It counts as made, unless the method fails with its rejection. */
+    void committing() {
+        state.updateAndGet(now -> now == State.BEGUN || now == State.FAILED ? State.COMMITTING : now);
+    }
+
+    /** A later exception says nothing about the last commit: that succeeded, or another transaction has begun. */
     void committed() {
-        state.updateAndGet(now -> now == State.BEGUN || now == State.FAILED ? State.COMMITTED : now);
+        state.compareAndSet(State.COMMITTING, State.COMMITTED);
     }
 
     /**
@@ -147,7 +157,7 @@ final class Attempt {
      */
     CompletableFuture<Optional<StoredResponse>> end(StoredResponse response) {
         return switch (state.getAndUpdate(now -> now == State.INTERCEPTED ? now : State.ENDED)) {
-            case BEGUN, COMMITTED -> store(response);
+            case BEGUN, COMMITTING, COMMITTED -> store(response);
             case CLAIMED, FAILED -> release();
             case INTERCEPTED -> completedFuture(refusal);
             default -> completedFuture(Optional.empty());

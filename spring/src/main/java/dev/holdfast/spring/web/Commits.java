@@ -14,10 +14,13 @@ import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.dao.ConcurrencyFailureException;
+import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.NoTransactionException;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.transaction.reactive.TransactionSynchronization;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
@@ -75,10 +78,30 @@ final class Commits
     }
 
     @Override
+    public void beforeBegin(TransactionExecution transaction) {
+        HandlerCall call = HandlerCall.current();
+        if (call != null) call.attempt().committed();
+    }
+
+    @Override
+    public void beforeCommit(TransactionExecution transaction) {
+        HandlerCall call = HandlerCall.current();
+        if (call != null && transaction.isNewTransaction() && !transaction.isReadOnly())
+            call.attempt().committing();
+    }
+
+    @Override
     public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
         HandlerCall call = HandlerCall.current();
-        if (call != null && failure == null && transaction.isNewTransaction() && !transaction.isReadOnly())
-            call.attempt().committed();
+        if (call != null && failure == null) call.attempt().committed();
+    }
+
+    /** Whether a commit certainly failed. Spring's status does not tell: it may report a rollback after a lost reply. */
+    static boolean isRejection(@Nullable Throwable failure) {
+        return failure instanceof ConcurrencyFailureException
+                || failure instanceof DataIntegrityViolationException
+                || failure instanceof UnexpectedRollbackException
+                || (failure != null && isRejection(failure.getCause()));
     }
 
     /** A listener cannot see the subscriber's context, so this advice registers inside a reactive transaction. */
@@ -102,10 +125,16 @@ final class Commits
         }
 
         private static Attempt register(Attempt attempt, TransactionSynchronizationManager transaction) {
+            attempt.committed();
             if (transaction.isSynchronizationActive()
                     && transaction.isActualTransactionActive()
                     && !transaction.isCurrentTransactionReadOnly())
                 transaction.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public Mono<Void> beforeCommit(boolean readOnly) {
+                        return Mono.fromRunnable(attempt::committing);
+                    }
+
                     @Override
                     public Mono<Void> afterCompletion(int status) {
                         if (status == STATUS_COMMITTED) attempt.committed();

@@ -98,10 +98,10 @@ final class FluxAdapter implements HandlerAdapter, Ordered, AopInfrastructureBea
                     .onErrorComplete(failure -> attempt.isIntercepted());
         if (!attempt.enter()) return Mono.empty();
         // Without a proxy the result tells what happened: it is the method's own, or that of an exception handler.
-        return next(exchange, handler).doOnError(failure -> attempt.threw()).map(result -> {
+        return next(exchange, handler).doOnError(attempt::threw).map(result -> {
             if (!(result.getHandler() instanceof HandlerMethod source)
                     || !source.getMethod().equals(handler.getMethod())) {
-                attempt.threw();
+                attempt.threw(null);
                 return result;
             }
             Object value = AsyncResults.observed(result.getReturnValue(), attempt);

@@ -53,7 +53,7 @@ record HandlerCall(Attempt attempt, Method method) {
         try {
             result = asCurrent(invocation);
         } catch (Throwable e) {
-            attempt.threw();
+            attempt.threw(e);
             throw e;
         }
         Object observed = AsyncResults.observed(result, attempt);

@@ -12,7 +12,6 @@ import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopInfrastructureBean;
-import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.ReflectiveMethodInvocation;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.AopUtils;
@@ -35,7 +34,7 @@ final class IdempotentAdvice implements SmartInstantiationAwareBeanPostProcessor
         HandlerCall call = HandlerCall.current();
         if (call == null || !call.isOf(invocation.getMethod(), invocation.getThis())) return invocation.proceed();
         ProxyMethodInvocation chain = (ProxyMethodInvocation) invocation;
-        if (call.attempt().isRefused()) return replay(call, chain);
+        if (call.attempt().isRefused()) return replay(call, chain.getProxy(), chain.getMethod(), chain.getArguments());
         chain.setUserAttribute(CALL, call);
         return invocation.proceed();
     };
@@ -62,7 +61,7 @@ final class IdempotentAdvice implements SmartInstantiationAwareBeanPostProcessor
             return bean;
         if (Handlers.methodsWith(Idempotent.class, AopUtils.getTargetClass(bean))
                 .isEmpty()) return bean;
-        // A failed commit counts as an exception of the method. An exception of any other advice does not.
+        // A rejected commit counts as an exception of the method. An exception of any other advice does not.
         Advisor[] advisors = proxy.getAdvisors();
         for (int i = advisors.length - 1; i >= 0; i--)
             if (isOf(advisors[i], "org.springframework.transaction."))
@@ -81,17 +80,16 @@ final class IdempotentAdvice implements SmartInstantiationAwareBeanPostProcessor
     }
 
     /** Runs a chain of Spring Security's advice alone. The refused attempt ends it before the method. */
-    private static @Nullable Object replay(HandlerCall call, ProxyMethodInvocation invocation) throws Throwable {
-        Object outermost = invocation.getProxy();
-        Method method = invocation.getMethod();
-        Class<?> type = AopProxyUtils.ultimateTargetClass(outermost);
+    static @Nullable Object replay(HandlerCall call, Object bean, Method method, @Nullable Object[] arguments)
+            throws Throwable {
         List<Object> chain = new ArrayList<>();
-        for (Object bean = outermost; bean instanceof Advised proxy; bean = AopProxyUtils.getSingletonTarget(bean))
+        Object target = bean;
+        for (; target instanceof Advised proxy; target = proxy.getTargetSource().getTarget())
             for (Advisor advisor : proxy.getAdvisors())
                 if (isOf(advisor, "org.springframework.security.")
-                        && pointcut(advisor).getMethodMatcher().matches(method, type)) chain.add(advisor.getAdvice());
+                        && pointcut(advisor).getMethodMatcher().matches(method, AopUtils.getTargetClass(proxy)))
+                    chain.add(advisor.getAdvice());
         chain.add((MethodInterceptor) checked -> call.run(checked::proceed));
-        return new ReflectiveMethodInvocation(
-                outermost, invocation.getThis(), method, invocation.getArguments(), type, chain) {}.proceed();
+        return new ReflectiveMethodInvocation(bean, target, method, arguments, null, chain) {}.proceed();
     }
 }

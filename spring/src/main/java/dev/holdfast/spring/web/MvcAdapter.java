@@ -90,10 +90,10 @@ final class MvcAdapter implements HandlerAdapter, Ordered, SmartInitializingSing
         HandlerMethod method = (HandlerMethod) handler;
         WebAsyncManager async = WebAsyncUtils.getAsyncManager(request);
         if (async.hasConcurrentResult()) {
-            if (async.getConcurrentResult() instanceof Throwable
+            if (async.getConcurrentResult() instanceof Throwable failure
                     && request.getAttribute(DEFERRED) != null
                     && request.getAttribute(CALL) instanceof HandlerCall call
-                    && call.method().equals(method.getMethod())) call.attempt().threw();
+                    && call.method().equals(method.getMethod())) call.attempt().threw(failure);
             return next.handle(request, response, handler);
         }
         Terms terms = handlers.of(method.getMethod()).orElseThrow();
@@ -123,7 +123,7 @@ final class MvcAdapter implements HandlerAdapter, Ordered, SmartInitializingSing
             return call.asCurrent(() -> next.handle(request, response, target));
         } catch (Throwable e) {
             if (attempt.isIntercepted()) return null;
-            if (request.getAttribute(UNPROXIED) != null) attempt.threw();
+            if (request.getAttribute(UNPROXIED) != null) attempt.threw(e);
             throw e;
         } finally {
             request.removeAttribute(UNPROXIED);

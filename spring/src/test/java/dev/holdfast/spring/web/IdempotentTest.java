@@ -40,8 +40,10 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.util.ClassUtils;
 
 /** The same application on a real server of Spring MVC and of WebFlux. */
 @ParameterizedClass(name = "{0}")
@@ -75,8 +77,10 @@ class IdempotentTest {
 
     private static ConfigurableApplicationContext run(String stack, String name) {
         SpringApplication shop = new SpringApplication(Shop.class);
-        shop.addInitializers(
-                (GenericApplicationContext context) -> context.registerBean(Holdfast.class, redis::anotherProcess));
+        shop.addInitializers((GenericApplicationContext context) -> {
+            context.registerBean(Holdfast.class, redis::anotherProcess);
+            if (stack.equals("reactive")) context.registerBean(netty());
+        });
         return shop.run(
                 "--server.port=0",
                 "--server.address=127.0.0.1",
@@ -88,6 +92,13 @@ class IdempotentTest {
                 "--spring.webflux.multipart.max-parts=2",
                 "--spring.http.codecs.max-in-memory-size=4KB",
                 "--spring.main.web-application-type=" + stack);
+    }
+
+    /** Otherwise Tomcat would serve WebFlux too. Spring Boot 4 has moved the class. */
+    private static Class<?> netty() {
+        String home = SpringBootVersion.getVersion().startsWith("3.") ? "web.embedded" : "reactor";
+        return ClassUtils.resolveClassName(
+                "org.springframework.boot." + home + ".netty.NettyReactiveWebServerFactory", null);
     }
 
     @AfterParameterizedClassInvocation
@@ -208,6 +219,7 @@ class IdempotentTest {
                 "/fails-entity",
                 "/fails-future",
                 "/fails-commit",
+                "/fails-commit-mono",
                 "/fails-rollback",
                 "/fails-rollback-mono",
                 "/fails-after-read",
@@ -229,8 +241,25 @@ class IdempotentTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/after-commit", "/checked", "/checked-mono", "/booked", "/booked-mono"})
+    @ValueSource(
+            strings = {
+                "/after-commit",
+                "/checked",
+                "/checked-mono",
+                "/booked",
+                "/booked-mono",
+                "/booked-twice",
+                "/booked-twice-mono"
+            })
     void aFailureAfterACommitDoesNotFreeTheKey(String path) throws Exception {
+        assertThat(post(path, "").statusCode()).isEqualTo(500);
+        assertProblem(post(path, ""), 500);
+        assertThat(runs()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/unknown-commit", "/lost-commit", "/lost-commit-mono", "/lost-commit-retried"})
+    void aCommitWithAnUnknownOutcomeDoesNotFreeTheKey(String path) throws Exception {
         assertThat(post(path, "").statusCode()).isEqualTo(500);
         assertProblem(post(path, ""), 500);
         assertThat(runs()).isEqualTo(1);
@@ -381,7 +410,7 @@ class IdempotentTest {
     // Who gets a replay, and for which request
 
     @ParameterizedTest
-    @ValueSource(strings = {"/secured", "/scoped", "/audited"})
+    @ValueSource(strings = {"/secured", "/scoped", "/audited", "/jdk", "/frozen"})
     void aReplayComesAfterInterceptorsAndMethodSecurity(String path) throws Exception {
         HttpResponse<String> first = post(path, "", "X-Role", "PAYER");
         assertThat(post(path, "", "X-Role", "GUEST").statusCode()).isEqualTo(403);

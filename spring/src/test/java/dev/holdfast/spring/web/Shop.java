@@ -25,6 +25,7 @@ import java.util.concurrent.TimeoutException;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
@@ -34,7 +35,6 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
-import org.springframework.boot.reactor.netty.NettyReactiveWebServerFactory;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -45,6 +45,9 @@ import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.core.io.buffer.DataBufferUtils;
+import org.springframework.dao.DataAccessResourceFailureException;
+import org.springframework.dao.DataIntegrityViolationException;
+import org.springframework.dao.DuplicateKeyException;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
 import org.springframework.http.codec.multipart.FilePart;
@@ -192,6 +195,22 @@ class Shop {
                                             scoped.getTargetObject(), call.getMethod(), call.getArguments())
                                     : call.proceed());
                 return bean;
+            }
+        };
+    }
+
+    /** As a library that wraps a bean in a proxy of its own, to which no advice can be added. */
+    @Bean
+    static BeanPostProcessor freezer() {
+        return new BeanPostProcessor() {
+            @Override
+            public Object postProcessAfterInitialization(Object bean, String name) {
+                if (!(bean instanceof FrozenApi)) return bean;
+                ProxyFactory factory = new ProxyFactory();
+                factory.addInterface(FrozenApi.class);
+                factory.setTarget(bean);
+                factory.setFrozen(true);
+                return factory.getProxy();
             }
         };
     }
@@ -365,6 +384,44 @@ class Shop {
         }
     }
 
+    @RestController
+    interface ScopedApi {
+
+        @PostMapping("/jdk/{name}")
+        @Idempotent
+        Mono<String> secured(@PathVariable("name") String name);
+    }
+
+    /** Has a JDK proxy. */
+    @Service
+    @Scope(scopeName = "prototype", proxyMode = ScopedProxyMode.INTERFACES)
+    static class ScopedByInterface implements ScopedApi {
+
+        @Override
+        @PreAuthorize("hasRole('PAYER')")
+        public Mono<String> secured(String name) {
+            return Mono.just("receipt " + run(name));
+        }
+    }
+
+    @RestController
+    interface FrozenApi {
+
+        @PostMapping("/frozen/{name}")
+        @Idempotent
+        Mono<String> secured(@PathVariable("name") String name);
+    }
+
+    @Service
+    static class Frozen implements FrozenApi {
+
+        @Override
+        @PreAuthorize("hasRole('PAYER')")
+        public Mono<String> secured(String name) {
+            return Mono.just("receipt " + run(name));
+        }
+    }
+
     /** The target of its proxy has no proxy. */
     @RestController
     @Scope(scopeName = "prototype", proxyMode = ScopedProxyMode.TARGET_CLASS)
@@ -383,6 +440,11 @@ class Shop {
         @Transactional
         void book(String name) {
             run(name);
+        }
+
+        @Transactional
+        void duplicate() {
+            throw new DuplicateKeyException("the row exists");
         }
 
         @Transactional(readOnly = true)
@@ -422,6 +484,31 @@ class Shop {
             return Mono.delay(Duration.ofMillis(1))
                     .then(ledger.bookMono(name))
                     .then(Mono.error(new IllegalStateException("the broker is down")));
+        }
+
+        @PostMapping("/booked-twice/{name}")
+        @Idempotent
+        String bookTwice(@PathVariable("name") String name) {
+            ledger.book(name);
+            throw new DuplicateKeyException("a statement outside the transaction");
+        }
+
+        @PostMapping("/booked-twice-mono/{name}")
+        @Idempotent
+        Mono<String> bookTwiceMono(@PathVariable("name") String name) {
+            return ledger.bookMono(name).then(Mono.error(new DuplicateKeyException("outside the transaction")));
+        }
+
+        /** Retries after a lost reply, and finds its own row. */
+        @PostMapping("/lost-commit-retried/{name}")
+        @Idempotent
+        void retry(@PathVariable("name") String name) {
+            FailingCommits.FAILURE.set(new DataAccessResourceFailureException("connection reset"));
+            try {
+                ledger.book(name);
+            } catch (DataAccessResourceFailureException lost) {
+                ledger.duplicate();
+            }
         }
 
         @PostMapping("/fails-after-read/{name}")
@@ -609,8 +696,40 @@ class Shop {
         @Idempotent
         @Transactional
         String commit(@PathVariable("name") String name) {
-            FailingCommits.FAILS.set(run(name) == 1);
+            if (run(name) == 1)
+                FailingCommits.FAILURE.set(new DataIntegrityViolationException("a deferred constraint"));
             return "done";
+        }
+
+        @PostMapping("/fails-commit-mono/{name}")
+        @Idempotent
+        @Transactional("reactive")
+        Mono<String> commitMono(@PathVariable("name") String name) {
+            return Mono.fromSupplier(() -> commit(name));
+        }
+
+        @PostMapping("/unknown-commit/{name}")
+        @Idempotent
+        @Transactional
+        String unknownCommit(@PathVariable("name") String name) {
+            FailingCommits.FAILURE.set(new TransactionSystemException("connection reset"));
+            return "receipt " + run(name);
+        }
+
+        /** After this exception Spring reports a rollback, although the database may have committed. */
+        @PostMapping("/lost-commit/{name}")
+        @Idempotent
+        @Transactional
+        String lostCommit(@PathVariable("name") String name) {
+            FailingCommits.FAILURE.set(new DataAccessResourceFailureException("connection reset"));
+            return "receipt " + run(name);
+        }
+
+        @PostMapping("/lost-commit-mono/{name}")
+        @Idempotent
+        @Transactional("reactive")
+        Mono<String> lostCommitMono(@PathVariable("name") String name) {
+            return Mono.fromSupplier(() -> lostCommit(name));
         }
 
         @PostMapping("/after-commit/{name}")
@@ -729,7 +848,13 @@ class Shop {
     static final class FailingCommits extends AbstractPlatformTransactionManager {
 
         private static final long serialVersionUID = 1L;
-        static final ThreadLocal<Boolean> FAILS = ThreadLocal.withInitial(() -> false);
+        static final ThreadLocal<RuntimeException> FAILURE = new ThreadLocal<>();
+
+        static void failIfAsked() {
+            RuntimeException failure = FAILURE.get();
+            FAILURE.remove();
+            if (failure != null) throw failure;
+        }
 
         @Override
         protected Object doGetTransaction() {
@@ -741,9 +866,7 @@ class Shop {
 
         @Override
         protected void doCommit(DefaultTransactionStatus status) {
-            boolean fails = FAILS.get();
-            FAILS.remove();
-            if (fails) throw new TransactionSystemException("a deferred constraint is violated");
+            failIfAsked();
         }
 
         @Override
@@ -772,7 +895,7 @@ class Shop {
         protected Mono<Void> doCommit(
                 org.springframework.transaction.reactive.TransactionSynchronizationManager of,
                 GenericReactiveTransaction status) {
-            return Mono.empty();
+            return Mono.fromRunnable(FailingCommits::failIfAsked);
         }
 
         @Override
@@ -918,11 +1041,6 @@ class Shop {
     @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
     @EnableReactiveMethodSecurity
     static class WebFlux {
-
-        @Bean
-        NettyReactiveWebServerFactory netty() {
-            return new NettyReactiveWebServerFactory();
-        }
 
         @Bean
         WebFilter login() {
