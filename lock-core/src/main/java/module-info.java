@@ -7,6 +7,7 @@ module dev.holdfast.lock {
     requires static transitive org.jspecify;
 
     // For JdbcFenceGate alone.
+    requires static java.logging;
     requires static transitive java.sql;
 
     // For dev.holdfast.lock.micrometer alone.

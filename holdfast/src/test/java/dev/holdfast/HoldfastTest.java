@@ -190,7 +190,7 @@ class HoldfastTest {
                             .connectTimeout(Duration.ofMillis(300))
                             .connect())
                     .isInstanceOf(BackendUnavailableException.class)
-                    .hasMessageContaining("no answer within PT0.3S");
+                    .hasMessageContaining("no answer within 300 ms");
         }
     }
 

@@ -89,7 +89,7 @@ class OwnClientSettingsTest {
         server.freeze();
         assertThatThrownBy(() -> holdfast.counter("a").increment())
                 .isInstanceOf(OutcomeUnknownException.class)
-                .hasMessageContaining("no answer within PT4S");
+                .hasMessageContaining("no answer within 4 s");
         server.thaw();
     }
 }

@@ -7,6 +7,7 @@ import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.CallbackExecutors;
+import dev.holdfast.lock.internal.Durations;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.Retries;
@@ -332,7 +333,7 @@ final class CommandPipeline {
             batch.unknownSince = now;
         }
         if (now - batch.unknownSince >= engine.patience) {
-            fail(batch, outcomeUnknown("no answer within " + Duration.ofNanos(engine.patience), cause));
+            fail(batch, outcomeUnknown("no answer within " + Durations.text(Duration.ofNanos(engine.patience)), cause));
             return true;
         }
         AnswerHandler<Answer> handler = (answer, failure) -> settle(batch, answer, failure);

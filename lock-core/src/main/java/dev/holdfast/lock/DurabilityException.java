@@ -1,5 +1,6 @@
 package dev.holdfast.lock;
 
+import dev.holdfast.lock.internal.Durations;
 import dev.holdfast.lock.spi.Copies;
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +35,8 @@ public final class DurabilityException extends HoldfastException {
      * @return the exception, not thrown yet
      */
     public static DurabilityException of(String name, Durability wanted, Copies reached) {
-        String message = "the grant of '" + name + "' was given back: within " + wanted.timeout() + " it had reached "
-                + reached + ", not " + wanted.copies();
+        String message = "the grant of '" + name + "' was given back: within " + Durations.text(wanted.timeout())
+                + " it had reached " + reached + ", not " + wanted.copies();
         return new DurabilityException(message, name, wanted.copies().replicas(), reached.replicas(), null);
     }
 
@@ -48,8 +49,8 @@ public final class DurabilityException extends HoldfastException {
      * @return the exception, not thrown yet
      */
     public static DurabilityException ofChange(String name, Durability wanted, Copies reached) {
-        String message = "the change of '" + name + "' is done, and a failover may lose it: within " + wanted.timeout()
-                + " it had reached " + reached + ", not " + wanted.copies();
+        String message = "the change of '" + name + "' is done, and a failover may lose it: within "
+                + Durations.text(wanted.timeout()) + " it had reached " + reached + ", not " + wanted.copies();
         return new DurabilityException(message, name, wanted.copies().replicas(), reached.replicas(), null);
     }
 

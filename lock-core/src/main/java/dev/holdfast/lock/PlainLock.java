@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
  * <ul>
  *   <li><b>It has no fencing token</b>, so nothing stops a holder that was paused beyond the end of its lease.
  *   <li><b>It is not fair.</b> Of the callers that wait in one JVM, one polls, with a jittered backoff of up to 100 ms.
- *       They pass the lock on among themselves for up to 12 ms, and then leave it free for a few milliseconds.
+ *       They pass the lock on among themselves for up to 12 ms, and then leave it free for 4 to 110 ms, depending on that turn.
  *   <li>The {@linkplain Locks#inspector() inspector} does not see it, and it leaves no key behind.
  * </ul>
  *
@@ -94,4 +94,12 @@ public interface PlainLock {
      * @return a stage that completes with what {@code tryAcquire} returns
      */
     CompletionStage<Optional<Lease>> tryAcquireAsync(Duration wait);
+
+    /**
+     * {@return whether anybody, in any program, holds the lock: whether its key exists} Blocks for one round trip. The result
+     * may be outdated at once, so decide with {@link #tryAcquire()}; a holder asks {@link Lease#isHeld()}.
+     */
+    default boolean isHeld() {
+        throw new UnsupportedOperationException("this lock cannot be inspected");
+    }
 }

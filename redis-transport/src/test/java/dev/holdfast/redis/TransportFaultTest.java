@@ -121,7 +121,8 @@ class TransportFaultTest {
         server.command("CLIENT", "PAUSE", "1000", "WRITE");
         assertThat(failure(send()))
                 .isInstanceOf(OutcomeUnknownException.class)
-                .hasMessageContaining("no answer within PT0.6S");
+                .hasMessageContaining("no answer within 600 ms")
+                .hasMessageMatching("(?s).*Redis at [^ ]+:\\d+.*");
         comesBack();
         assertThat(executed()).isEqualTo(3);
     }

@@ -7,6 +7,7 @@ import dev.holdfast.counter.spi.ClaimStore.Reply;
 import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.internal.AskedAt;
 import dev.holdfast.lock.internal.AsyncLog;
+import dev.holdfast.lock.internal.Durations;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.spi.TimeSource;
 import java.lang.System.Logger.Level;
@@ -73,7 +74,7 @@ final class Claim {
         if (longest.isPresent() && elapsed >= longest.get().toNanos()) {
             LOG.log(
                     Level.WARNING,
-                    () -> "the work of \"" + key + "\" has taken " + longest.get()
+                    () -> "the work of \"" + key + "\" has taken " + Durations.text(longest.get())
                             + ": its claim ends, and the next caller does it");
             return CompletableFuture.completedFuture(false);
         }
@@ -82,7 +83,7 @@ final class Claim {
             LOG.log(
                     Level.WARNING,
                     () -> "the work of \"" + key + "\" has not ended for "
-                            + Duration.ofSeconds(Duration.ofNanos(elapsed).toSeconds())
+                            + Durations.text(Duration.ofNanos(elapsed))
                             + ", and nobody else can do it");
         }
         return renew();

@@ -1,6 +1,7 @@
 package dev.holdfast.counter.idempotency;
 
 import dev.holdfast.lock.HoldfastException;
+import dev.holdfast.lock.internal.Durations;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,7 @@ public final class StillRunningException extends HoldfastException {
     }
 
     private StillRunningException(String key, Duration waited, @Nullable Throwable cause) {
-        super("somebody else still works on \"" + key + "\" after a wait of " + waited, cause);
+        super("somebody else still works on \"" + key + "\" after a wait of " + Durations.text(waited), cause);
         this.key = key;
         this.waited = waited;
     }

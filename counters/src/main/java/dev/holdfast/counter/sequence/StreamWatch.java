@@ -5,6 +5,7 @@ import dev.holdfast.counter.spi.SequenceStore.Backlog;
 import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.internal.AsyncLog;
+import dev.holdfast.lock.internal.Durations;
 import dev.holdfast.lock.spi.Subscription;
 import java.lang.System.Logger.Level;
 import java.lang.ref.WeakReference;
@@ -103,7 +104,7 @@ final class StreamWatch {
 
     private String message(Backlog backlog) {
         return "stream \"" + client.stream().name() + "\" has expected event " + backlog.expected() + " for "
-                + Duration.ofSeconds(backlog.age().toSeconds()) + ", and " + backlog.waiting() + " wait; "
+                + Durations.text(backlog.age()) + ", and " + backlog.waiting() + " wait; "
                 + "if it will never be handled, skipTo() goes on behind it";
     }
 

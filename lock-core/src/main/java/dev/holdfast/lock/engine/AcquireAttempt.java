@@ -275,7 +275,11 @@ final class AcquireAttempt {
     private CompletionStage<Reply> send(
             @Nullable StoreLease from, OwnerId id, Duration lease, boolean queue, long waitedNanos) {
         Duration waited = Duration.ofNanos(Math.max(0, waitedNanos));
-        if (from != null) return client.store.yield(resource.name(), from.owner, id, lease, waited);
+        if (from != null) {
+            // A plain lock has no queue. It stays free for a time that depends on the turn.
+            Duration since = client.isPlain ? Duration.ofNanos(client.time.nanos() - from.startedAt) : waited;
+            return client.store.yield(resource.name(), from.owner, id, lease, since);
+        }
         // SET NX reports "busy" also to the holder itself, which would wait until its own lease has expired.
         if (client.isPlain && mayHold)
             return client.store
@@ -371,7 +375,8 @@ final class AcquireAttempt {
         else {
             long pause = Math.min(pause(busy.remaining()), pause(question.claimAhead));
             timer = client.timers.at(
-                    client.time.nanos() + (isFirst ? Math.min(pause, FIRST_PAUSE) : pause), resource::poll);
+                    client.time.nanos() + (isFirst && !client.isPlain ? Math.min(pause, FIRST_PAUSE) : pause),
+                    resource::poll);
         }
     }
 

@@ -67,6 +67,9 @@ final class AcquireRequest {
 
     TimerQueue.@Nullable Timer timer;
 
+    /** Whether {@link SelfWait} has logged this request. */
+    boolean isWarned;
+
     /**
      * @param wait zero not to wait, null to wait for ever
      * @param thread the caller's, if it blocks

@@ -22,6 +22,11 @@ final class Acquirer {
         this.threadName = thread == null ? "" : thread.getName();
     }
 
+    StackTraceElement[] stackTrace() {
+        Thread known = thread;
+        return known == null ? new StackTraceElement[0] : known.getStackTrace();
+    }
+
     boolean hasEnded() {
         Thread known = thread;
         if (known != null && !known.isAlive()) thread = null;

@@ -4,6 +4,7 @@ import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.PlainLock;
 import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.Mode;
@@ -83,6 +84,11 @@ public final class KeyLock implements PlainLock {
     @Override
     public CompletionStage<Optional<Lease>> tryAcquireAsync(Duration wait) {
         return request(Check.waitTime(wait), null).async(KeyLock::lease, Function.identity());
+    }
+
+    @Override
+    public boolean isHeld() {
+        return Futures.join(client.once(() -> client.store.permits(key(), 1))).available() == 0;
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.holdfast.lock.PermitLease;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.Deadline;
+import dev.holdfast.lock.internal.Durations;
 import dev.holdfast.lock.internal.EngineLease;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Check;
@@ -150,7 +151,8 @@ public abstract class LeaseHandle implements Lease, EngineLease {
         if (hold.remaining(client().time) >= nanos) return CompletableFuture.completedFuture(null);
         return hold.renew().thenRun(() -> {
             if (remaining().toNanos() < nanos)
-                throw new LeaseLostException("less than " + atLeast + " of the lease of '" + name() + "' is certain");
+                throw new LeaseLostException(
+                        "less than " + Durations.text(atLeast) + " of the lease of '" + name() + "' is certain");
         });
     }
 

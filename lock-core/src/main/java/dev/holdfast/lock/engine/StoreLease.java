@@ -84,7 +84,7 @@ final class StoreLease implements Runnable {
     private final LocalResource resource;
     private final LockClient client;
     private final long grant;
-    private final long startedAt;
+    final long startedAt;
 
     /** Mutable only with two holds or more: a client may have thousands of leases with one. */
     private List<Hold> holds = List.of();
@@ -548,7 +548,10 @@ final class StoreLease implements Runnable {
         resource.runUnderMutex(actions -> {
             resource.loseExpired(actions);
             if (ended) return;
-            for (Hold hold : holds) hold.checkAbandoned(actions);
+            for (Hold hold : holds) {
+                hold.checkAbandoned(actions);
+                SelfWait.check(hold, actions);
+            }
             // A renewal has no timeout of its own, because a late reply still counts.
             if (unanswered != null && client.time.nanos() - unanswered.nanos() >= POLL_INTERVAL)
                 tellFailed(new OutcomeUnknownException("the reply to a renewal is overdue", null), actions);

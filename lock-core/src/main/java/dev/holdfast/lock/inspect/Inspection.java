@@ -1,6 +1,7 @@
 package dev.holdfast.lock.inspect;
 
 import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.internal.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -78,7 +79,7 @@ public record Inspection(Subject subject, List<Holder> holders, List<Waiter> wai
         public String toString() {
             return origin + asked(subject, permits)
                     + (fencingToken.isPresent() ? ", token " + fencingToken.getAsLong() : "")
-                    + ", for " + readable(held) + ", " + readable(remaining) + " left";
+                    + ", for " + Durations.text(held) + ", " + Durations.text(remaining) + " left";
         }
     }
 
@@ -96,14 +97,8 @@ public record Inspection(Subject subject, List<Holder> holders, List<Waiter> wai
         /** Readable text. */
         @Override
         public String toString() {
-            return origin + asked(subject, permits) + ", for " + readable(waited);
+            return origin + asked(subject, permits) + ", for " + Durations.text(waited);
         }
-    }
-
-    private static String readable(Duration time) {
-        if (time.toSeconds() < 10) return time.toMillis() + " ms";
-        if (time.toMinutes() < 2) return time.toSeconds() + " s";
-        return time.toHours() < 2 ? time.toMinutes() + " min" : time.toHours() + " h " + time.toMinutesPart() + " min";
     }
 
     private static String asked(Subject subject, int permits) {

@@ -15,6 +15,9 @@ public final class AsyncLog {
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(1);
     private static final EventQueue RECORDS = new EventQueue("the log", AsyncLog::startWriter, 1, CAPACITY);
 
+    private static final boolean HAS_JUL =
+            ModuleLayer.boot().findModule("java.logging").isPresent();
+
     private AsyncLog() {}
 
     /** Returns a logger that never waits for an appender. */
@@ -34,11 +37,26 @@ public final class AsyncLog {
         writer.start();
     }
 
-    private static void write(Runnable logCall) {
+    private static void write(Logger target, Runnable logCall) {
         try {
+            if (HAS_JUL) Jul.omitSource(target.getName());
             logCall.run();
         } catch (Throwable ignored) {
             // Logging the failure of an appender would fail again, endlessly.
+        }
+    }
+
+    /** A class of its own, because the module is optional. */
+    private static final class Jul {
+
+        /** The default formatter then shows the logger's name, and not the method that writes. */
+        static void omitSource(String name) {
+            java.util.logging.Logger logger = java.util.logging.Logger.getLogger(name);
+            if (logger.getFilter() == null)
+                logger.setFilter(entry -> {
+                    entry.setSourceClassName(null);
+                    return true;
+                });
         }
     }
 
@@ -57,7 +75,7 @@ public final class AsyncLog {
         @Override
         public void log(
                 Level level, @Nullable ResourceBundle bundle, @Nullable String message, @Nullable Throwable thrown) {
-            if (isLoggable(level)) RECORDS.offer(() -> write(() -> target.log(level, bundle, message, thrown)));
+            if (isLoggable(level)) RECORDS.offer(() -> write(target, () -> target.log(level, bundle, message, thrown)));
         }
 
         @Override
@@ -66,7 +84,8 @@ public final class AsyncLog {
                 @Nullable ResourceBundle bundle,
                 @Nullable String format,
                 @Nullable Object @Nullable ... parameters) {
-            if (isLoggable(level)) RECORDS.offer(() -> write(() -> target.log(level, bundle, format, parameters)));
+            if (isLoggable(level))
+                RECORDS.offer(() -> write(target, () -> target.log(level, bundle, format, parameters)));
         }
     }
 }

@@ -44,7 +44,7 @@ public final class Failures {
     public static BackendUnavailableException notDoneWithin(
             Duration patience, String what, String reason, @Nullable Throwable cause) {
         return BackendUnavailableException.transientFailure(
-                what + ": not done within " + patience + ": " + reason, cause);
+                what + ": not done within " + Durations.text(patience) + ": " + reason, cause);
     }
 
     /**

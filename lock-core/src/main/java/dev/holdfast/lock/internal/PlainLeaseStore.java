@@ -24,14 +24,22 @@ public abstract class PlainLeaseStore implements LeaseStore {
     private static final long SHORTEST_PAUSE = Duration.ofMillis(1).toNanos();
     private static final long LONGEST_PAUSE = Duration.ofMillis(100).toNanos();
 
-    /** A client whose callers never stop leaves the key free this long after each turn, for others that poll. */
-    private static final long PAUSE_AFTER_TURN = Duration.ofMillis(4).toNanos();
+    /**
+     * A client whose callers never stop leaves the key free for an eighth of each turn, within these limits. Other programs
+     * poll, most of them every 100 ms.
+     */
+    private static final long SHORTEST_GAP = Duration.ofMillis(4).toNanos();
+
+    private static final long LONGEST_GAP = Duration.ofMillis(110).toNanos();
 
     /** For subclasses. */
     protected PlainLeaseStore() {}
 
-    /** {@code SET key owner NX PX lease}; completes with whether the key was set. */
-    protected abstract CompletionStage<Boolean> setIfAbsent(String key, OwnerId owner, Duration lease);
+    /** {@code SET key owner NX PX lease}; completes with whether the key was set. The owner has waited for this long. */
+    protected abstract CompletionStage<Boolean> setIfAbsent(String key, OwnerId owner, Duration lease, Duration waited);
+
+    /** Completes with whether the key exists, whatever its type. */
+    protected abstract CompletionStage<Boolean> exists(String key);
 
     /** As {@link #renew}, but with the command timeout of an acquisition, because a caller waits for it. */
     protected CompletionStage<Boolean> confirm(String key, OwnerId owner, Duration lease) {
@@ -46,13 +54,19 @@ public abstract class PlainLeaseStore implements LeaseStore {
     @Override
     public final CompletionStage<Reply> acquire(String key, OwnerId owner, Duration lease, Duration waited) {
         long pause = Math.max(SHORTEST_PAUSE, Math.min(LONGEST_PAUSE, waited.toNanos() / 2));
-        return setIfAbsent(key, owner, lease).thenApply(set -> set ? GRANTED : busy(pause, owner, waited));
+        return setIfAbsent(key, owner, lease, waited).thenApply(set -> set ? GRANTED : busy(pause, owner, waited));
     }
 
     @Override
     public final CompletionStage<Reply> yield(String key, OwnerId owner, OwnerId next, Duration lease) {
-        return leave(key, owner)
-                .thenApply(held -> held ? busy(PAUSE_AFTER_TURN, next, Duration.ZERO) : new Reply.NotHolder());
+        return this.yield(key, owner, next, lease, Duration.ZERO);
+    }
+
+    /** @param turn for how long the client has held the key */
+    @Override
+    public final CompletionStage<Reply> yield(String key, OwnerId owner, OwnerId next, Duration lease, Duration turn) {
+        Duration gap = Duration.ofNanos(Math.max(SHORTEST_GAP, Math.min(LONGEST_GAP, turn.toNanos() / 8)));
+        return leave(key, owner).thenApply(held -> held ? new Reply.Busy(0, gap) : new Reply.NotHolder());
     }
 
     /** From half the pause to all of it. The jitter is a hash, not a random number, so that tests in virtual time repeat. */
@@ -78,9 +92,10 @@ public abstract class PlainLeaseStore implements LeaseStore {
         return CompletableFuture.failedFuture(unsupported());
     }
 
+    /** Whether the key exists, as for a semaphore of one permit. */
     @Override
     public final CompletionStage<Permits> permits(String key, int size) {
-        return CompletableFuture.failedFuture(unsupported());
+        return exists(key).thenApply(held -> new Permits(1, held ? 0 : 1, 0));
     }
 
     @Override

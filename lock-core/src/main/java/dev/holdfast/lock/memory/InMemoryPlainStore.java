@@ -1,6 +1,7 @@
 package dev.holdfast.lock.memory;
 
 import dev.holdfast.lock.internal.PlainLeaseStore;
+import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.spi.Reply;
 import java.time.Duration;
@@ -16,8 +17,15 @@ final class InMemoryPlainStore extends PlainLeaseStore {
     }
 
     @Override
-    protected CompletionStage<Boolean> setIfAbsent(String key, OwnerId owner, Duration lease) {
+    protected CompletionStage<Boolean> setIfAbsent(String key, OwnerId owner, Duration lease, Duration waited) {
         return keys.acquire(key, owner, lease, false).thenApply(Reply.Granted.class::isInstance);
+    }
+
+    @Override
+    protected CompletionStage<Boolean> exists(String key) {
+        return keys.inspector()
+                .inspect(Kind.LOCK, key)
+                .thenApply(state -> !state.holders().isEmpty());
     }
 
     @Override

@@ -94,7 +94,7 @@ class RetriesTest {
         time.advance(PATIENCE.multipliedBy(2));
         assertThatThrownBy(() -> Futures.join(result))
                 .isInstanceOf(BackendUnavailableException.class)
-                .hasMessageContaining("not done within PT2S: busy");
+                .hasMessageContaining("not done within 2 s: busy");
     }
 
     @Test

@@ -122,6 +122,33 @@ class PlainLockTest {
     }
 
     @Test
+    void afterALongTurnItStaysFreeForAProgramThatPollsEvery100Millis() {
+        Lease first = waiter().join();
+        time.advance(Duration.ofSeconds(1));
+        CompletableFuture<Lease> second = waiter();
+        first.close();
+        time.advance(Duration.ofMillis(105));
+        assertThat(other.plainLock(KEY).isHeld()).isFalse();
+        time.advance(Duration.ofMillis(10));
+        assertThat(second).isCompleted();
+        assertThat(other.plainLock(KEY).isHeld()).isTrue();
+    }
+
+    @Test
+    void aShortTurnLeavesAShortGapHoweverLongTheCallersHaveWaited() {
+        Lease held = other.plainLock(KEY).tryAcquire().orElseThrow();
+        CompletableFuture<Lease> first = waiter();
+        CompletableFuture<Lease> second = waiter();
+        time.advance(Duration.ofSeconds(5));
+        held.close();
+        while (!first.isDone()) time.advance(Duration.ofMillis(1));
+        time.advance(Duration.ofMillis(20));
+        first.join().close();
+        time.advance(Duration.ofMillis(6));
+        assertThat(second).isCompleted();
+    }
+
+    @Test
     void waitsAndHoldsAreInTheMetersOfLocks() {
         Lease held = other.plainLock(KEY).tryAcquire().orElseThrow();
         CompletableFuture<Optional<Lease>> timed =

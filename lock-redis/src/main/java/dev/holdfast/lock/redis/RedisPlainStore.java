@@ -1,13 +1,18 @@
 package dev.holdfast.lock.redis;
 
+import dev.holdfast.lock.internal.AsyncLog;
+import dev.holdfast.lock.internal.Durations;
 import dev.holdfast.lock.internal.PlainLeaseStore;
 import dev.holdfast.lock.spi.Copies;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.redis.Script;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Plain locks in Redis: one string key that the application names, outside any namespace. Its value is the owner id, which
@@ -19,8 +24,15 @@ final class RedisPlainStore extends PlainLeaseStore {
     private static final Script CONFIRM = load("plain_renew.lua").allowOom();
     private static final Script RENEW = CONFIRM.asRenewal();
     private static final Script LEAVE = load("plain_leave.lua").allowOom().asUpkeep();
+    private static final Script INSPECT = load("plain_inspect.lua").allowOom().asReading();
+
+    private static final System.Logger LOG = AsyncLog.of(RedisPlainStore.class.getName());
+    private static final Duration LONG_WAIT = Duration.ofSeconds(10);
 
     private final RedisLeaseStore store;
+
+    /** The owners whose long wait was logged. Each leaves in the end, as a waiter or as a holder. */
+    private final Set<OwnerId> logged = ConcurrentHashMap.newKeySet();
 
     RedisPlainStore(RedisLeaseStore store) {
         this.store = store;
@@ -31,9 +43,30 @@ final class RedisPlainStore extends PlainLeaseStore {
     }
 
     @Override
-    protected CompletionStage<Boolean> setIfAbsent(String key, OwnerId owner, Duration lease) {
+    protected CompletionStage<Boolean> setIfAbsent(String key, OwnerId owner, Duration lease, Duration waited) {
+        if (waited.compareTo(LONG_WAIT) >= 0 && logged.add(owner)) logKey(key);
         return store.runAlone(ACQUIRE, List.of(key), List.of(owner.text(), "NX", "PX", millis(lease)))
                 .thenApply(reply -> reply.get(0).equals("OK"));
+    }
+
+    /** The inspector does not see plain locks, and the key may be no lock at all. */
+    private void logKey(String key) {
+        store.runAlone(INSPECT, List.of(key), List.of()).thenAccept(reply -> {
+            long ttl = Long.parseLong(reply.get(1));
+            if (ttl == -2) return;
+            LOG.log(
+                    ttl < 0 ? Level.WARNING : Level.INFO,
+                    "waiting for the plain lock ''{0}'' for over 10 s: the key has the type {1} and {2}",
+                    key,
+                    reply.get(0),
+                    ttl < 0 ? "no TTL, so it never expires" : "a TTL of " + Durations.text(Duration.ofMillis(ttl)));
+        });
+    }
+
+    @Override
+    protected CompletionStage<Boolean> exists(String key) {
+        return store.runAlone(INSPECT, List.of(key), List.of())
+                .thenApply(reply -> !reply.get(1).equals("-2"));
     }
 
     @Override
@@ -48,11 +81,12 @@ final class RedisPlainStore extends PlainLeaseStore {
 
     @Override
     public CompletionStage<Boolean> leave(String key, OwnerId owner) {
-        return asHolder(LEAVE, key, owner, Duration.ZERO);
+        return leaveAfter(key, owner, Duration.ZERO);
     }
 
     @Override
     public CompletionStage<Boolean> leaveAfter(String key, OwnerId owner, Duration delay) {
+        logged.remove(owner);
         return asHolder(LEAVE, key, owner, delay);
     }
 

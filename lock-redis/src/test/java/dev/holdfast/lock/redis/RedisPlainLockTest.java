@@ -13,6 +13,9 @@ import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.PlainLock;
 import dev.holdfast.lock.ReleaseOutcome;
+import dev.holdfast.lock.spi.LeaseStore;
+import dev.holdfast.lock.spi.OwnerId;
+import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.redis.NamespacedTransport;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.Script;
@@ -235,7 +238,33 @@ class RedisPlainLockTest {
         server.command("ACL", "SETUSER", "plain", "~lock:order:*");
         Lease lease = lock.acquire();
         lease.renew();
+        assertThat(lock.isHeld()).isTrue();
         assertThat(lease.release()).isEqualTo(ReleaseOutcome.RELEASED);
+        assertThat(lock.isHeld()).isFalse();
+        server.command("HSET", KEY, "owner", "another program");
+        assertThat(lock.isHeld()).isTrue();
+    }
+
+    @Test
+    void aLongWaitIsLoggedOnceWithTheTypeAndTtlOfTheKey() {
+        server.command("HSET", KEY, "name", "a cache entry");
+        server.command("SET", "expiring", "theirs", "EX", "1000");
+        LeaseStore store = closing(
+                        RedisLeaseStore.over(closing(ClientLibrary.chosen().connect(server.uri()))))
+                .plainKeys();
+        try (Logs logs = Logs.of(RedisPlainStore.class.getName())) {
+            int number = 0;
+            for (String key : List.of(KEY, "expiring")) {
+                OwnerId owner = OwnerId.parse("client:" + ++number + ":3000");
+                for (int seconds : List.of(9, 10, 11, 60))
+                    store.acquire(key, owner, Duration.ofSeconds(30), Duration.ofSeconds(seconds))
+                            .toCompletableFuture()
+                            .join();
+            }
+            await().until(() -> logs.messages().size() > 1);
+            assertThat(logs.messages()).hasSize(2).anyMatch(line -> line.contains("type string and a TTL of 16 min"));
+            assertThat(logs.warnings()).singleElement().asString().contains(KEY, "type hash and no TTL");
+        }
     }
 
     @Test

@@ -110,7 +110,7 @@ class ConnectTest {
                 Duration.ofMinutes(1),
                 failure -> null);
         assertThat(refusal(() -> spent.await(new CompletableFuture<>(), "no use")))
-                .hasMessageContaining("no answer within PT1M");
+                .hasMessageContaining("no answer within 60 s");
         assertThat(spent.await(CompletableFuture.completedFuture("there"), "no use"))
                 .isEqualTo("there");
         assertThat(spent.restarted().remaining()).isPositive();

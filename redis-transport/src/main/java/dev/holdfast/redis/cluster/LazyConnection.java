@@ -1,9 +1,11 @@
 package dev.holdfast.redis.cluster;
 
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.internal.Durations;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
+import dev.holdfast.redis.connection.Address;
 import dev.holdfast.redis.connection.CommandConnection;
 import java.time.Duration;
 import java.util.List;
@@ -24,13 +26,16 @@ final class LazyConnection {
 
     private static final long RETRY_PAUSE = Duration.ofMillis(100).toNanos();
 
+    private final Address address;
     private final TimeSource time;
     private final Duration timeout;
     private final Supplier<CompletionStage<CommandConnection>> opener;
     private final AtomicReference<@Nullable OpenAttempt> latestAttempt = new AtomicReference<>();
     private volatile boolean closed;
 
-    LazyConnection(TimeSource time, Duration timeout, Supplier<CompletionStage<CommandConnection>> opener) {
+    LazyConnection(
+            Address address, TimeSource time, Duration timeout, Supplier<CompletionStage<CommandConnection>> opener) {
+        this.address = address;
         this.time = time;
         this.timeout = timeout;
         this.opener = opener;
@@ -98,7 +103,8 @@ final class LazyConnection {
     }
 
     private RuntimeException notSentInTime() {
-        return BackendUnavailableException.transientFailure("could not be sent to Redis within " + timeout, null);
+        return BackendUnavailableException.transientFailure(
+                "could not be sent to Redis at " + address + " within " + Durations.text(timeout), null);
     }
 
     private final class OpenAttempt {

@@ -58,8 +58,11 @@ final class Node implements CommandConnection {
         this.activity = activity;
         this.time = time;
         this.connection = new LazyConnection(
-                time, timeout, () -> connector.connect(address).thenCompose(opened -> probe(opened, onTraitsKnown)));
-        this.askingConnection = new LazyConnection(time, timeout, () -> connector.connect(address));
+                address,
+                time,
+                timeout,
+                () -> connector.connect(address).thenCompose(opened -> probe(opened, onTraitsKnown)));
+        this.askingConnection = new LazyConnection(address, time, timeout, () -> connector.connect(address));
         this.replicationWaits = new ReplicationWaits(this::openAnother);
         this.evictions = new EvictionWatch(this, time, activity);
         this.idleCheck = new IdleCheck(this, time, onSuspected);

@@ -3,6 +3,7 @@ package dev.holdfast.redis.connection;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.internal.Blocking;
+import dev.holdfast.lock.internal.Durations;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.ServerErrors;
@@ -120,7 +121,8 @@ public record ConnectAttempt(
      */
     public <T> T await(CompletableFuture<T> answer, String summary) {
         if (!isThereInTime(answer))
-            throw BackendUnavailableException.transientFailure(summary + ": no answer within " + timeout, null);
+            throw BackendUnavailableException.transientFailure(
+                    summary + ": no answer within " + Durations.text(timeout), null);
         try {
             return Blocking.result(answer);
         } catch (CompletionException e) {
@@ -182,7 +184,8 @@ public record ConnectAttempt(
     private String inWords(Throwable failure) {
         String text = String.valueOf(failure.getMessage());
         // Lettuce's own timer, which may be the first to notice.
-        if (text.startsWith("Connection initialization timed out")) return "no answer within " + timeout;
+        if (text.startsWith("Connection initialization timed out"))
+            return "no answer within " + Durations.text(timeout);
         // A TLS port resets a connection that does not start with a TLS handshake.
         // Netty's native transport names the system call first.
         return text.contains("Connection reset")

@@ -34,13 +34,14 @@ final class OutageDiagnosis {
     }
 
     /** The failure of a command that cannot be sent on this connection. Does not block. */
-    BackendUnavailableException notSent(CommandConnection connection, String hint) {
+    BackendUnavailableException notSent(CommandConnection connection, String server, String hint) {
         if (time.nanos() - nextProbe >= 0 && probing.compareAndSet(false, true)) probe(connection);
         Throwable known = reason;
-        String message = "not sent to Redis: there is no connection at the moment" + hint;
+        String message = "not sent to " + server + ": there is no connection at the moment" + hint;
         if (known == null) return BackendUnavailableException.transientFailure(message, null);
         return ErrorReply.rejectsLogin(known)
-                ? BackendUnavailableException.permanentFailure("not sent to Redis: " + known.getMessage(), known)
+                ? BackendUnavailableException.permanentFailure(
+                        "not sent to " + server + ": " + known.getMessage(), known)
                 : BackendUnavailableException.transientFailure(message + "; " + known.getMessage(), known);
     }
 

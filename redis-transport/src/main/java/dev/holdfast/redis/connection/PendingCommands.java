@@ -2,6 +2,7 @@ package dev.holdfast.redis.connection;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.lock.internal.Durations;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.internal.ErrorReply;
@@ -45,6 +46,7 @@ public final class PendingCommands {
     private final AtomicBoolean timerRunning = new AtomicBoolean();
     private final SilenceWatch silence;
     private volatile boolean dropRequested;
+    private volatile String server = "Redis";
 
     /** Whether a reply belonged to another request. From then on no reply counts until the connection is replaced. */
     private volatile boolean outOfStep;
@@ -82,6 +84,11 @@ public final class PendingCommands {
         this.silence = new SilenceWatch(time, timeout, openAnother, this::dropSilent);
     }
 
+    /** Sets the address that exceptions name. */
+    public void connectedTo(String address) {
+        server = "Redis at " + address;
+    }
+
     /**
      * Registers a command that is about to be passed to the client library.
      *
@@ -108,9 +115,9 @@ public final class PendingCommands {
     public CompletionStage<List<String>> notSent(CommandConnection connection, boolean closed) {
         if (!closed && isSilent())
             return CompletableFuture.failedFuture(BackendUnavailableException.transientFailure(
-                    "not sent to Redis: the server has not replied for more than " + timeout, null));
+                    "not sent to " + server + ": no reply for more than " + Durations.text(timeout), null));
         return CompletableFuture.failedFuture(
-                closed ? ServerTransport.closedFailure() : outage().notSent(connection, replicaHint()));
+                closed ? ServerTransport.closedFailure() : outage().notSent(connection, server, replicaHint()));
     }
 
     /** Fails all commands in flight, because the connection broke. */
@@ -313,7 +320,7 @@ public final class PendingCommands {
             String text = message + replicaHint();
             return end(
                     dropUnlessSent()
-                            ? BackendUnavailableException.transientFailure("not sent to Redis: " + text, cause)
+                            ? BackendUnavailableException.transientFailure("not sent to " + server + ": " + text, cause)
                             : outcomeUnknown(text, cause));
         }
 
@@ -326,10 +333,11 @@ public final class PendingCommands {
             if (outcome.isDone()) return;
             if (dropUnlessSent())
                 end(BackendUnavailableException.transientFailure(
-                        "could not be sent to Redis within " + timeout + blockedCallerHint(), null));
+                        "could not be sent to " + server + " within " + Durations.text(timeout) + blockedCallerHint(),
+                        null));
             else if (!untimed)
                 outcome.completeExceptionally(
-                        outcomeUnknown("no answer within " + timeout + blockedCallerHint(), null));
+                        outcomeUnknown("no answer within " + Durations.text(timeout) + blockedCallerHint(), null));
         }
 
         /**
@@ -361,7 +369,7 @@ public final class PendingCommands {
         }
 
         private OutcomeUnknownException outcomeUnknown(String text, @Nullable Throwable cause) {
-            return new OutcomeUnknownException("sent to Redis, outcome unknown: " + text, cause);
+            return new OutcomeUnknownException("sent to " + server + ", outcome unknown: " + text, cause);
         }
     }
 }

@@ -37,6 +37,7 @@ final class LettuceConnection implements CommandConnection {
      */
     LettuceConnection(
             StatefulRedisConnection<String, String> connection,
+            String address,
             Duration commandTimeout,
             Function<String, RuntimeException> toException,
             Function<Duration, CompletionStage<CommandConnection>> openAnother) {
@@ -45,6 +46,7 @@ final class LettuceConnection implements CommandConnection {
         this.openAnother = openAnother;
         this.pendingCommands = new PendingCommands(
                 TimeSource.system(), commandTimeout, toException, EventLoop::owns, this::drop, openAnother);
+        pendingCommands.connectedTo(address);
         connection.addListener(new Breaks());
     }
 

@@ -36,6 +36,7 @@ record LettuceConnector(RedisClient client, RedisURI template, Duration connectT
             if (failure == null)
                 connected.complete(new LettuceConnection(
                         connection,
+                        to.toString(),
                         commandTimeout,
                         Redirection::classify,
                         extraTimeout -> connect(to, commandTimeout.plus(extraTimeout))));

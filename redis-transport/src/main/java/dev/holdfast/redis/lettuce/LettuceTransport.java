@@ -143,9 +143,9 @@ public final class LettuceTransport extends ForwardingTransport {
         Check.notNull("client", client);
         FOR_GIVEN_CLIENT.require(RedisClient.class);
         EventLoop.mustNotBlock("connecting");
-        ConnectAttempt attempt =
-                ConnectAttempt.now("the client's server", Builder.CONNECT_TIMEOUT, LettuceTransport::serverError);
         RedisURI uri = DerivedClient.uriOf(client);
+        String target = uri == null ? "the client's server" : RedisUris.describe(uri);
+        ConnectAttempt attempt = ConnectAttempt.now(target, Builder.CONNECT_TIMEOUT, LettuceTransport::serverError);
         if (uri == null) return new LettuceTransport(connect(attempt, client, null, commandTimeout), () -> {});
         return over(new DerivedClient(client, uri), derived -> connect(attempt, derived, uri, commandTimeout));
     }
@@ -257,6 +257,7 @@ public final class LettuceTransport extends ForwardingTransport {
             Duration commandTimeout) {
         return new LettuceConnection(
                 connection,
+                attempt.target(),
                 commandTimeout,
                 ServerErrors::classify,
                 extraTimeout -> attempt.openAsync(

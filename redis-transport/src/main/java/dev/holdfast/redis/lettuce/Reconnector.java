@@ -88,6 +88,10 @@ final class Reconnector extends ChannelInitializer<Channel> {
         if (commands != null) channel.pipeline().addBefore(commands.name(), null, new CloseOnIoError());
     }
 
+    private String address() {
+        return String.valueOf(server).replace("/<unresolved>", "");
+    }
+
     private boolean isWanted() {
         ConnectionWatchdog known = watchdog;
         return known != null && known.isListenOnChannelInactive();
@@ -99,7 +103,7 @@ final class Reconnector extends ChannelInitializer<Channel> {
             long nanos = delay.createDelay(attempt).toNanos();
             bootstrap.config().group().schedule(() -> reconnect(attempt), nanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            LOG.log(Level.DEBUG, "not reconnecting to {0}: the client is shutting down", server);
+            LOG.log(Level.DEBUG, "not reconnecting to {0}: the client is shutting down", address());
         }
     }
 
@@ -121,7 +125,7 @@ final class Reconnector extends ChannelInitializer<Channel> {
         }
         handshake.channelInitialized().whenComplete((done, failure) -> {
             if (failure == null) {
-                LOG.log(Level.INFO, "reconnected to {0}", server);
+                LOG.log(Level.INFO, "reconnected to {0}", address());
                 watch(channel);
             } else {
                 channel.close().addListener(closed -> failed(attempt, Futures.cause(failure)));
@@ -132,7 +136,7 @@ final class Reconnector extends ChannelInitializer<Channel> {
     /** Logs the 1st, 2nd, 4th, 8th... failure in a row. */
     private void failed(int attempt, Throwable failure) {
         if (Integer.bitCount(attempt) == 1 && isWanted())
-            LOG.log(Level.WARNING, "cannot reconnect to {0} (attempt {1}): {2}", server, attempt, failure);
+            LOG.log(Level.WARNING, "cannot reconnect to {0} (attempt {1}): {2}", address(), attempt, failure);
         schedule(attempt + 1);
     }
 
@@ -154,7 +158,7 @@ final class Reconnector extends ChannelInitializer<Channel> {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             if (cause instanceof IOException) {
-                LOG.log(Level.INFO, "the connection to {0} broke: {1}", server, cause);
+                LOG.log(Level.INFO, "the connection to {0} broke: {1}", address(), cause);
                 context.close();
             } else {
                 context.fireExceptionCaught(cause);

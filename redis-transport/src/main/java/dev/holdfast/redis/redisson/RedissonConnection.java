@@ -22,6 +22,7 @@ import org.redisson.client.RedisConnectionException;
 import org.redisson.client.codec.StringCodec;
 import org.redisson.client.protocol.CommandData;
 import org.redisson.client.protocol.RedisCommand;
+import org.redisson.misc.RedisURI;
 
 /** A connection for commands, on Redisson's low-level client. */
 final class RedissonConnection implements CommandConnection {
@@ -40,8 +41,14 @@ final class RedissonConnection implements CommandConnection {
         this.toException = toException;
         this.pendingCommands = new PendingCommands(
                 TimeSource.system(), commandTimeout, toException, this::deliversReplies, this::drop, this::openAnother);
-        this.reconnecting = new ReconnectingConnection<>(
-                server, RedisClient::connectAsync, opened -> whenReopened.run(), this::onBroken);
+        this.reconnecting =
+                new ReconnectingConnection<>(server, RedisClient::connectAsync, this::onOpened, this::onBroken);
+    }
+
+    private void onOpened(RedisConnection opened) {
+        RedisURI uri = opened.getRedisClient().getConfig().getAddress();
+        pendingCommands.connectedTo(uri.getHost() + ":" + uri.getPort());
+        whenReopened.run();
     }
 
     /** Opens the connection. Blocks until the attempt's timeout at the longest. */

@@ -39,7 +39,7 @@ class ConnectAttemptTest {
                 .isInstanceOfSatisfying(
                         BackendUnavailableException.class,
                         e -> assertThat(e.isTransient()).isTrue())
-                .hasMessage("cannot connect: no answer within PT0.01S");
+                .hasMessage("cannot connect: no answer within 10 ms");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.holdfast.redis.jedis.connection;
 import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.Credentials;
+import dev.holdfast.redis.connection.Address;
 import dev.holdfast.redis.connection.CommandConnection;
 import dev.holdfast.redis.connection.FlatReply;
 import dev.holdfast.redis.connection.PendingCommands;
@@ -54,6 +55,7 @@ final class JedisCommands implements CommandConnection, ReconnectingWire.Reader 
      * @param openAnother opens another connection like this one; the duration is added to its command timeout
      */
     JedisCommands(
+            Address address,
             Supplier<Wire> connect,
             Duration commandTimeout,
             Function<String, RuntimeException> toException,
@@ -61,6 +63,7 @@ final class JedisCommands implements CommandConnection, ReconnectingWire.Reader 
         this.openAnother = openAnother;
         pendingCommands = new PendingCommands(
                 TimeSource.system(), commandTimeout, toException, ReconnectingWire::reads, this::drop, openAnother);
+        pendingCommands.connectedTo(address.toString());
         wire = new ReconnectingWire(connect, this);
         wire.start();
     }

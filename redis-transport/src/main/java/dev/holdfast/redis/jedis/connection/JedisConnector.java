@@ -161,6 +161,7 @@ public record JedisConnector(
 
     private CommandConnection commands(Address to, Function<String, RuntimeException> toException) {
         return new JedisCommands(
+                to,
                 () -> wire(to),
                 commandTimeout,
                 toException,

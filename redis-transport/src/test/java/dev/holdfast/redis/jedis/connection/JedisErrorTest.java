@@ -122,6 +122,7 @@ class JedisErrorTest {
     private void assertReplaced(Wire first) {
         AtomicInteger opened = new AtomicInteger();
         JedisCommands commands = new JedisCommands(
+                new Address("127.0.0.1", server.port()),
                 () -> opened.getAndIncrement() == 0 ? first : connect(),
                 Duration.ofMinutes(1),
                 ServerErrors::classify,

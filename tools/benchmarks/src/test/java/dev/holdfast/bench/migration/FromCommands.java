@@ -78,6 +78,18 @@ final class FromCommands extends Application {
         assertKept(client -> client.plainLock(key).tryAcquire());
     }
 
+    void a3IsHeld() {
+        String key = "held:ada";
+        redis.set(key, "1");
+        boolean held;
+        // from
+        held = redis.exists(key) == 1;
+        // to
+        held = holdfast.plainLock(key).isHeld();
+        // end
+        assertThat(held).isTrue();
+    }
+
     void b1Counter() {
         // from
         order(redis.incr("orders"));
