@@ -206,9 +206,11 @@ class TransportFaultTest {
         CompletableFuture<List<String>> second =
                 runner.run(renewal, List.of("count"), List.of()).toCompletableFuture();
 
-        proxy.pass();
+        // If the PING of the second connection came first, this one would rightly be dropped.
+        proxy.passEarlierConnections();
         assertThat(first.join()).containsExactly("3");
         assertThat(second.join()).containsExactly("4");
+        proxy.pass();
         assertThat(count()).isCompletedWithValue(5);
     }
 

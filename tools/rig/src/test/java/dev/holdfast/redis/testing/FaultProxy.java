@@ -44,6 +44,7 @@ public final class FaultProxy extends TcpProxy {
     private volatile boolean refusing;
     private volatile boolean blackhole;
     private volatile boolean holding;
+    private volatile boolean passingEarlier;
     private volatile boolean countingNobody;
     private volatile Duration delay = Duration.ZERO;
 
@@ -67,7 +68,19 @@ public final class FaultProxy extends TcpProxy {
 
     /** Holds replies back until {@link #pass()}. */
     public void holdReplies() {
+        links.forEach(link -> link.earlier = true);
         holding = true;
+    }
+
+    /** Passes the replies of the connections from before {@link #holdReplies()}, so that no later one overtakes them. */
+    public void passEarlierConnections() {
+        lock.lock();
+        try {
+            passingEarlier = true;
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Delays each portion of replies. */
@@ -99,7 +112,7 @@ public final class FaultProxy extends TcpProxy {
     public void pass() {
         lock.lock();
         try {
-            blackhole = refusing = holding = false;
+            blackhole = refusing = holding = passingEarlier = false;
             delay = Duration.ZERO;
             swallow.set(null);
             changed.signalAll();
@@ -172,6 +185,7 @@ public final class FaultProxy extends TcpProxy {
         private volatile boolean subscriber;
         private volatile boolean pushes;
         private volatile boolean lost;
+        private volatile boolean earlier;
 
         Link(Socket client, Socket upstream) {
             this.client = client;
@@ -257,7 +271,7 @@ public final class FaultProxy extends TcpProxy {
             lock.lock();
             try {
                 if (!delay.isZero()) changed.awaitNanos(delay.toNanos());
-                while (holding) changed.await();
+                while (holding && !(earlier && passingEarlier)) changed.await();
             } catch (InterruptedException e) {
                 throw new IOException(e);
             } finally {
