@@ -2,7 +2,7 @@ package dev.holdfast.spring.web;
 
 import dev.holdfast.lock.internal.Futures;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
@@ -15,16 +15,16 @@ final class AsyncResults {
     private AsyncResults() {}
 
     /** The same result, whose failure is reported before Spring sees it. */
-    @SuppressWarnings("FutureReturnValueIgnored") // Spring gets it, as the handler's result.
     static @Nullable Object observed(@Nullable Object result, Attempt attempt) {
         if (result == null) return null;
         if (result instanceof ResponseEntity<?> entity && entity.getClass() == ResponseEntity.class) {
-            if (entity.getBody() == null || !isObserved(entity.getBody().getClass())) return entity;
+            Object body = observed(entity.getBody(), attempt);
+            if (body == entity.getBody()) return entity;
             return ResponseEntity.status(entity.getStatusCode())
                     .headers(entity.getHeaders())
-                    .body(observed(entity.getBody(), attempt));
+                    .body(body);
         }
-        if (result instanceof CompletableFuture<?> future)
+        if (result instanceof CompletionStage<?> future)
             return future.whenComplete((value, failure) -> {
                 // A cancellation does not stop the work.
                 if (failure != null && !(Futures.cause(failure) instanceof CancellationException))
@@ -32,11 +32,6 @@ final class AsyncResults {
             });
         ReactiveAdapter adapter = ReactiveAdapterRegistry.getSharedInstance().getAdapter(result.getClass());
         return adapter == null ? result : Reactive.observed(result, adapter, attempt);
-    }
-
-    private static boolean isObserved(Class<?> type) {
-        return CompletableFuture.class.isAssignableFrom(type)
-                || ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null;
     }
 
     /** Loaded only if the application has Reactor. */

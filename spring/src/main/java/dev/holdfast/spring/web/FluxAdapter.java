@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.http.codec.ServerCodecConfigurer;
 import org.springframework.http.server.reactive.ServerHttpRequest;
 import org.springframework.util.function.SingletonSupplier;
@@ -18,7 +19,8 @@ import org.springframework.web.server.ServerWebExchange;
 import reactor.core.publisher.Mono;
 
 /** Begins the attempts of WebFlux: after CORS and all filters, and before the application's own adapter. */
-final class FluxAdapter implements HandlerAdapter, Ordered, AopInfrastructureBean {
+@Order(Ordered.HIGHEST_PRECEDENCE)
+final class FluxAdapter implements HandlerAdapter, AopInfrastructureBean {
 
     private final Handlers handlers;
     private final Supplier<List<HandlerAdapter>> others;
@@ -31,11 +33,6 @@ final class FluxAdapter implements HandlerAdapter, Ordered, AopInfrastructureBea
                 .filter(each -> !(each instanceof FluxAdapter))
                 .toList());
         this.codecs = SingletonSupplier.of(() -> codecs.getIfUnique(ServerCodecConfigurer::create));
-    }
-
-    @Override
-    public int getOrder() {
-        return Ordered.HIGHEST_PRECEDENCE;
     }
 
     @Override

@@ -120,12 +120,7 @@ record FluxBody(Fingerprint fingerprint, ServerWebExchange exchange) {
                                 Flux.just(exchange.getResponse().bufferFactory().wrap(body)));
             }
         };
-        return new ServerWebExchangeDecorator(exchange) {
-            @Override
-            public ServerHttpRequest getRequest() {
-                return request;
-            }
-
+        return new ServerWebExchangeDecorator(exchange.mutate().request(request).build()) {
             /** The original exchange would parse the body that was consumed. */
             @Override
             public Mono<MultiValueMap<String, String>> getFormData() {

@@ -8,23 +8,20 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
  * Wraps each servlet request that has a key, since it may be forwarded to an idempotent handler, and ends its attempt. The
  * wrappers pass everything through until {@link MvcAdapter} begins one.
  */
-final class IdempotentFilter extends OncePerRequestFilter implements Ordered, AopInfrastructureBean {
+@Order(Ordered.LOWEST_PRECEDENCE - 100)
+final class IdempotentFilter extends OncePerRequestFilter implements AopInfrastructureBean {
 
     private final Handlers handlers;
 
     IdempotentFilter(Handlers handlers) {
         this.handlers = handlers;
-    }
-
-    @Override
-    public int getOrder() {
-        return Ordered.LOWEST_PRECEDENCE - 100;
     }
 
     @Override

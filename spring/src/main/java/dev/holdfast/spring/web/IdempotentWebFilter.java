@@ -2,6 +2,7 @@ package dev.holdfast.spring.web;
 
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.web.server.ServerWebExchange;
 import org.springframework.web.server.WebFilter;
 import org.springframework.web.server.WebFilterChain;
@@ -13,17 +14,13 @@ import reactor.core.publisher.Mono;
  * Decorates the response to each WebFlux request that has a key, and ends the attempt that {@link FluxAdapter} may begin. From
  * the claim on, a client that disconnects cancels nothing: its retry gets the response.
  */
-final class IdempotentWebFilter implements WebFilter, Ordered, AopInfrastructureBean {
+@Order(Ordered.LOWEST_PRECEDENCE - 100)
+final class IdempotentWebFilter implements WebFilter, AopInfrastructureBean {
 
     private final Handlers handlers;
 
     IdempotentWebFilter(Handlers handlers) {
         this.handlers = handlers;
-    }
-
-    @Override
-    public int getOrder() {
-        return Ordered.LOWEST_PRECEDENCE - 100;
     }
 
     @Override

@@ -12,14 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.http.HttpHeaders;
 import org.springframework.web.context.request.NativeWebRequest;
 import org.springframework.web.context.request.RequestAttributes;
@@ -36,7 +35,8 @@ import org.springframework.web.servlet.ModelAndView;
 import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerAdapter;
 
 /** Begins the attempts of Spring MVC: after CORS and the interceptors, and before the application's own adapter. */
-final class MvcAdapter implements HandlerAdapter, Ordered, SmartInitializingSingleton, AopInfrastructureBean {
+@Order(Ordered.HIGHEST_PRECEDENCE)
+final class MvcAdapter implements HandlerAdapter, SmartInitializingSingleton, AopInfrastructureBean {
 
     /** Holds the attempt until a method without a proxy has returned. */
     private static final String UNPROXIED = MvcAdapter.class.getName() + ".unproxied";
@@ -53,11 +53,6 @@ final class MvcAdapter implements HandlerAdapter, Ordered, SmartInitializingSing
     MvcAdapter(Handlers handlers, ObjectProvider<HandlerAdapter> adapters) {
         this.handlers = handlers;
         this.adapters = adapters;
-    }
-
-    @Override
-    public int getOrder() {
-        return Ordered.HIGHEST_PRECEDENCE;
     }
 
     @Override
@@ -178,10 +173,7 @@ final class MvcAdapter implements HandlerAdapter, Ordered, SmartInitializingSing
                 request.removeAttribute(UNPROXIED, RequestAttributes.SCOPE_REQUEST);
                 result = AsyncResults.observed(value, attempt);
             }
-            if (value instanceof DeferredResult
-                    || value instanceof Callable
-                    || value instanceof WebAsyncTask
-                    || (value instanceof CompletionStage && !(value instanceof CompletableFuture)))
+            if (value instanceof DeferredResult || value instanceof Callable || value instanceof WebAsyncTask)
                 request.setAttribute(DEFERRED, true, RequestAttributes.SCOPE_REQUEST);
             HandlerMethodReturnValueHandlerComposite others = new HandlerMethodReturnValueHandlerComposite();
             for (HandlerMethodReturnValueHandler each : Objects.requireNonNull(adapter.getReturnValueHandlers()))

@@ -10,7 +10,7 @@ import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 
 /** Makes 503 of an outage of Redis that the application does not handle. */
-@ControllerAdvice
+@ControllerAdvice(name = "holdfastOutageResponse")
 final class OutageResponse implements AopInfrastructureBean {
 
     private static final System.Logger LOG = System.getLogger("dev.holdfast.spring");

@@ -7,22 +7,19 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.HandlerExceptionResolver;
 import org.springframework.web.servlet.ModelAndView;
 
 /** Sends the 429 of Spring MVC before a controller's own catch-all handler gets the exception. */
-final class RateLimitResolver implements HandlerExceptionResolver, Ordered, AopInfrastructureBean {
+@Order(Ordered.HIGHEST_PRECEDENCE + 1)
+final class RateLimitResolver implements HandlerExceptionResolver, AopInfrastructureBean {
 
     private final RateLimitResponse advice;
 
     RateLimitResolver(RateLimitResponse advice) {
         this.advice = advice;
-    }
-
-    @Override
-    public int getOrder() {
-        return Ordered.HIGHEST_PRECEDENCE + 1;
     }
 
     @Override

@@ -19,7 +19,7 @@ import org.springframework.web.method.annotation.ExceptionHandlerMethodResolver;
  * Makes 429 of a {@link RateLimitedException}, before the application's catch-all handlers and after those that name this
  * exception. A controller's own handlers come before all advice, so each web stack also has a step ahead of them.
  */
-@ControllerAdvice
+@ControllerAdvice(name = "holdfastRateLimitResponse")
 final class RateLimitResponse implements Ordered, AopInfrastructureBean {
 
     private final ApplicationContext context;

@@ -174,9 +174,7 @@ final class RecordedRequest extends HttpServletRequestWrapper {
 
     @Override
     public Enumeration<String> getParameterNames() {
-        return form.isEmpty()
-                ? super.getParameterNames()
-                : Collections.enumeration(getParameterMap().keySet());
+        return Collections.enumeration(getParameterMap().keySet());
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
+import java.io.Writer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -176,31 +177,27 @@ final class RecordedResponse extends HttpServletResponseWrapper {
         if (writer == null) {
             // As the container's getWriter does, this adds the charset to the content type.
             setCharacterEncoding(getCharacterEncoding());
-            writer = new PrintWriter(new OutputStreamWriter(output, getCharacterEncoding()) {
+            ByteArrayOutputStream encoded = new ByteArrayOutputStream();
+            // The encoder must be emptied after each write, without flushing the response.
+            Writer encoder = new OutputStreamWriter(encoded, getCharacterEncoding());
+            writer = new PrintWriter(new Writer() {
                 @Override
                 public void write(char[] text, int offset, int length) throws IOException {
-                    super.write(text, offset, length);
-                    drain();
+                    encoded.reset();
+                    encoder.write(text, offset, length);
+                    encoder.flush();
+                    encoded.writeTo(output);
                 }
 
                 @Override
-                public void write(String text, int offset, int length) throws IOException {
-                    super.write(text, offset, length);
-                    drain();
+                public void flush() throws IOException {
+                    output.flush();
                 }
 
                 @Override
-                public void write(int character) throws IOException {
-                    write(new char[] {(char) character}, 0, 1);
-                }
-
-                private void drain() throws IOException {
-                    output.flushes = false;
-                    try {
-                        flush();
-                    } finally {
-                        output.flushes = true;
-                    }
+                public void close() throws IOException {
+                    output.flush();
+                    output.close();
                 }
             });
         }
@@ -208,9 +205,6 @@ final class RecordedResponse extends HttpServletResponseWrapper {
     }
 
     private final class Output extends ServletOutputStream {
-
-        /** False while the writer only empties its encoder. */
-        private boolean flushes = true;
 
         private ServletOutputStream client() throws IOException {
             return getResponse().getOutputStream();
@@ -234,7 +228,6 @@ final class RecordedResponse extends HttpServletResponseWrapper {
 
         @Override
         public void flush() throws IOException {
-            if (!flushes) return;
             if (async && !isReplaced()) stream();
             if (mode != Mode.HOLDING) toClient(() -> client().flush());
         }

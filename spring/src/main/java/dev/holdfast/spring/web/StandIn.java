@@ -39,18 +39,6 @@ final class StandIn extends HandlerMethod {
     private static final CallbackFilter CALLBACK =
             method -> method.getDeclaringClass() == Object.class || AopUtils.isFinalizeMethod(method) ? 1 : 0;
 
-    /** Not a proxy of Spring AOP, which would wrap undeclared checked exceptions. */
-    private static final ClassValue<Class<?>> SUBCLASS = new ClassValue<>() {
-        @Override
-        protected Class<?> computeValue(Class<?> type) {
-            Enhancer enhancer = new Enhancer();
-            enhancer.setSuperclass(type);
-            enhancer.setCallbackTypes(new Class<?>[] {MethodInterceptor.class, NoOp.class});
-            enhancer.setCallbackFilter(CALLBACK);
-            return enhancer.createClass();
-        }
-    };
-
     /** Spring calls these methods on the stand-in too, which has no state of its own. */
     private static final ClassValue<Boolean> SUBCLASSABLE = new ClassValue<>() {
         @Override
@@ -104,7 +92,13 @@ final class StandIn extends HandlerMethod {
         if (Proxy.isProxyClass(type))
             return Proxy.newProxyInstance(type.getClassLoader(), type.getInterfaces(), forward);
         MethodInterceptor callback = (self, method, arguments, unused) -> forward.invoke(self, method, arguments);
-        Factory standIn = (Factory) OBJENESIS.newInstance(SUBCLASS.get(type));
+        // Not a proxy of Spring AOP, which would wrap undeclared checked exceptions. CGLIB caches the class.
+        Enhancer enhancer = new Enhancer();
+        enhancer.setSuperclass(type);
+        enhancer.setCallbackTypes(new Class<?>[] {MethodInterceptor.class, NoOp.class});
+        enhancer.setCallbackFilter(CALLBACK);
+        Class<?> subclass = enhancer.createClass();
+        Factory standIn = (Factory) OBJENESIS.newInstance(subclass);
         standIn.setCallbacks(new Callback[] {callback, NoOp.INSTANCE});
         return standIn;
     }

@@ -575,7 +575,7 @@ class IdempotentTest {
         assumeTrue(isMvc());
         HttpResponse<String> first = post(path, "euro");
         assertThat(first.body() + first.headers().firstValue("Location").orElse(""))
-                .containsAnyOf("danke schön", "receipt 1 for euro", "/orders/1");
+                .containsAnyOf("danke schön \uD83D\uDE00", "receipt 1 for euro", "/orders/1");
         assertReplays(post(path, "euro"), first);
         assertThat(runs()).isEqualTo(1);
     }

@@ -987,7 +987,8 @@ class Shop {
             @PostMapping("/thanks")
             void thanks(HttpServletResponse response) throws IOException {
                 response.setContentType("text/plain;charset=UTF-8");
-                response.getWriter().print("danke schön");
+                for (char each : "danke schön \uD83D\uDE00".toCharArray())
+                    response.getWriter().print(each);
             }
 
             @PostMapping("/alias/{name}")
