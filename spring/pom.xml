@@ -436,6 +436,21 @@
         <application.resilience4j>resilience4j-spring-boot3</application.resilience4j>
         <application.aspects>spring-boot-starter-aop</application.aspects>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- Spring 6 and Tomcat 10 differ in what @Idempotent builds on. -->
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <excludedGroups>${excludedGroups}</excludedGroups>
+              <includes>
+                <include>**/ApplicationTest.java</include>
+                <include>**/IdempotentTest.java</include>
+              </includes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

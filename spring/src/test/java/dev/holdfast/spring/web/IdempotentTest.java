@@ -56,6 +56,12 @@ class IdempotentTest {
     private static final String[] FORM = {"Content-Type", "application/x-www-form-urlencoded"};
     private static final String REPLAYED = "Idempotent-Replayed";
 
+    private static final List<String> SECURITY = List.of(
+            "org.springframework.boot.autoconfigure.security.servlet.SecurityAutoConfiguration",
+            "org.springframework.boot.autoconfigure.security.reactive.ReactiveSecurityAutoConfiguration",
+            "org.springframework.boot.actuate.autoconfigure.security.servlet.ManagementWebSecurityAutoConfiguration",
+            "org.springframework.boot.actuate.autoconfigure.security.reactive.ReactiveManagementWebSecurityAutoConfiguration");
+
     private static TestServer redis;
     private static ConfigurableApplicationContext application;
     private static ConfigurableApplicationContext bank;
@@ -87,6 +93,8 @@ class IdempotentTest {
                 "--server.http2.enabled=true",
                 "--server.shutdown=immediate",
                 "--spring.main.banner-mode=off",
+                // On Spring Boot 3 these are on the class path, and would require a login.
+                "--spring.autoconfigure.exclude=" + String.join(",", SECURITY),
                 "--spring.application.name=" + name,
                 "--spring.servlet.multipart.max-file-size=1KB",
                 "--spring.webflux.multipart.max-parts=2",

@@ -183,7 +183,7 @@ class Shop {
 
     /** As Spring Cloud's refresh scope, whose proxy calls the target itself and never proceeds along its chain. */
     @Bean
-    static BeanPostProcessor refreshScope() {
+    static BeanPostProcessor refreshScopeProxy() {
         return new BeanPostProcessor() {
             @Override
             public Object postProcessAfterInitialization(Object bean, String name) {
