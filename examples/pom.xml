@@ -65,6 +65,11 @@
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-otlp</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- The libraries log through SLF4J; the demo tells what matters itself. -->
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>

@@ -96,6 +96,21 @@ groups:
             and callers are waiting in that group.
           runbook: docs/runbook.md#holdfaststuckholder
 
+      # Whoever holds. The gauge omits candidates of elections, except in older builds.
+      - alert: HoldfastStuckWaiter
+        expr: |
+          (max by (job, instance, kind, group) (holdfast_lock_waiting_longest_seconds) > 300)
+            unless on (job, group) (max by (job, group) (holdfast_election_leading))
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Callers on {{ $labels.instance }} are blocked on {{ $labels.group }}'
+          description: >-
+            A caller on {{ $labels.instance }} has waited {{ $value | humanizeDuration }} for a {{ $labels.kind }} in group
+            {{ $labels.group }}. The holder may be another application.
+          runbook: docs/runbook.md#holdfaststuckwaiter
+
       - alert: HoldfastNoLeader
         expr: |
           sum by (job, group) (holdfast_election_leading) == 0

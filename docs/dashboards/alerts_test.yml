@@ -120,6 +120,24 @@ tests:
           - labels: '{alertname="HoldfastStuckHolder", instance="a", group="orders"}'
             value: 1
 
+  - name: a long wait alerts without a known holder, unless the waiter is a candidate
+    interval: 30s
+    input_series:
+      - series: 'holdfast_lock_waiting_longest_seconds{job="shop", instance="a", kind="lock", group="orders"}'
+        values: '0+30x40'
+      - series: 'holdfast_lock_waiting_longest_seconds{job="shop", instance="a", kind="lock", group="dispatcher"}'
+        values: '0+30x40'
+      - series: 'holdfast_election_leading{job="shop", instance="b", group="dispatcher"}'
+        values: '1x40'
+    promql_expr_test:
+      - expr: count by (alertname, group) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+      - expr: count by (alertname, group) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - labels: '{alertname="HoldfastStuckWaiter", group="orders"}'
+            value: 1
+
   - name: a leader is replaced within two minutes, and later not at all
     interval: 30s
     input_series:

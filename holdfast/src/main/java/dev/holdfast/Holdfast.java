@@ -563,13 +563,14 @@ public class Holdfast implements AutoCloseable {
         }
 
         /**
-         * Sets a listener for the events of locks, as for metrics and logs. Default: none.
+         * Adds a listener for the events of locks, as for metrics and logs. Default: none.
          *
          * @param listener receives the events; exceptions that it throws are logged
          * @return this builder
          */
         public Builder listener(LockListener listener) {
-            lockListener = Check.notNull("listener", listener);
+            Check.notNull("listener", listener);
+            lockListener = lockListener == null ? listener : lockListener.andThen(listener);
             return this;
         }
 
@@ -585,13 +586,14 @@ public class Holdfast implements AutoCloseable {
         }
 
         /**
-         * Sets a listener for the events of counters, as for metrics and logs. Default: none.
+         * Adds a listener for the events of counters, as for metrics and logs. Default: none.
          *
          * @param listener receives the events; exceptions that it throws are logged
          * @return this builder
          */
         public Builder listener(CounterListener listener) {
-            counterListener = Check.notNull("listener", listener);
+            Check.notNull("listener", listener);
+            counterListener = counterListener == null ? listener : counterListener.andThen(listener);
             return this;
         }
 

@@ -231,7 +231,7 @@ public final class HoldfastQuorum implements AutoCloseable {
         }
 
         /**
-         * Sets a listener for the events of locks, as for metrics and logs. Default: none.
+         * Adds a listener for the events of locks, as for metrics and logs. Default: none.
          *
          * @param listener receives the events; exceptions that it throws are logged
          * @return this builder

@@ -45,19 +45,17 @@ final class MetricsPage {
             RedisFenceGate.over(holdfast.transport()).telling(meters.fence("redis"));
             ```
 
-            Clients that share a registry must share one `LockMeters`. To add your own listener, use `meters.andThen(mine)`. A meter adds about a
-            microsecond to each call. If the registry throws, the client logs the exception and continues.
+            Listeners add up. Clients that share a registry must share one `LockMeters`; a second one, or a `MeterFilter` that merges gauges, logs a
+            warning. A meter adds about a microsecond to each call. If the registry throws, the client logs the exception and continues.
 
             ## Tags and types
 
-            - **`kind`** of a lock meter is one of %3$s.
-            - **`group`** is the name up to its first colon: `orders` for `orders:42`. Full names are not tags, to keep cardinality bounded.
-              `MeterOptions.withTagger` changes the grouping. Beyond %1$d groups (`withMostGroups`), new ones count as `%2$s`, which is logged once.
-            - A name without a colon is its own group. By default, such names that contain a digit (`order-42`, UUIDs) get at most a fifth of the
-              groups, but at least 20; `withTagger(NameTagger.beforeColon())` lifts that limit. Prefer `user:alice` to `user-alice`.
-            - Meters are registered lazily: those of a group on its first use, and timers for rare outcomes on their first occurrence.
-            - **Timers** publish a maximum and twelve histogram buckets from 100 µs to 30 s. `MeterOptions.withObjectives` sets other buckets, and
-              `withPercentileHistogram` adds Micrometer's finer ones.
+            - **`kind`** of a lock meter is one of %3$s. A group's meters are registered on its first use.
+            - **`group`** is the name up to its first colon (`orders` for `orders:42`), or the whole name. `MeterOptions.withTagger` replaces these
+              rules. Beyond %1$d groups (`withMostGroups`), new ones count as `%2$s`, which is logged once.
+            - Behind `lock:`, `locks:`, ShedLock's prefix or a registry key, the next word is the group (`order` for `lock:order:42`), for up to half
+              of the groups. Names with a digit and no colon (`order-42`, UUIDs) get a fifth, but at least 20. Prefer `user:alice` to `user-alice`.
+            - **Timers** publish a maximum and twelve buckets from 100 µs to 30 s; `withObjectives` and `withPercentileHistogram` change those.
             - **Gauges** are computed on each scrape and cover this process only. An `Inspector` shows the holders and waiters of all processes.
             """.formatted(
                     MeterOptions.DEFAULT_MOST_GROUPS,

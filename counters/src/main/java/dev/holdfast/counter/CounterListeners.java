@@ -33,7 +33,7 @@ final class CounterListeners implements CounterListener {
 
     /** Calls all listeners on the thread of the event. */
     CounterListeners(CounterListener... listeners) {
-        members = Stream.of(listeners).flatMap(CounterListeners::flatten).toList();
+        members = Listeners.distinct(Stream.of(listeners).flatMap(CounterListeners::flatten));
         direct = new Listeners<>(CounterListener.class, members);
         queued = new Listeners<>(CounterListener.class, List.of());
         queue = null;

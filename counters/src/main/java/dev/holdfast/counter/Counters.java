@@ -240,13 +240,13 @@ public final class Counters implements AutoCloseable {
         }
 
         /**
-         * Listens to events of this client. Default: none.
+         * Adds a listener for the events of this client. Default: none.
          *
          * @param listener is called on the callback executor; an exception that it throws is logged
          * @return this builder
          */
         public Builder listener(CounterListener listener) {
-            this.listener = Check.notNull("listener", listener);
+            this.listener = this.listener.andThen(Check.notNull("listener", listener));
             return this;
         }
 

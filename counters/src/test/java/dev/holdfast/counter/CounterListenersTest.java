@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Fails if a new event of the listener is not passed on to both. */
@@ -67,7 +68,7 @@ class CounterListenersTest {
     void aClientCallsTheApplicationsListenerOnTheCallbackExecutorOnly() {
         List<Runnable> executor = new ArrayList<>();
         List<String> answered = new ArrayList<>();
-        CounterListener listener = new CounterListener() {
+        Supplier<CounterListener> listener = () -> new CounterListener() {
             @Override
             public void answered(String name, int calls, Duration took) {
                 answered.add(name);
@@ -75,7 +76,7 @@ class CounterListenersTest {
         };
         try (Counters client = Counters.builder(new InMemoryCounterStore())
                 .callbacks(executor::add)
-                .listener(listener.andThen(listener))
+                .listener(listener.get().andThen(listener.get()))
                 .build()) {
             client.counter("c").increment();
             assertThat(answered).isEmpty();

@@ -22,7 +22,7 @@ public interface LockListener {
 
     /** How a caller got its lease. */
     enum Arrival {
-        /** The store granted it to the first request. */
+        /** The store granted it to the first request; a plain lock to any request. */
         FRESH,
         /** Another caller of this client passed it on, without a round trip. */
         HAND_OVER,
@@ -62,7 +62,7 @@ public interface LockListener {
      *
      * @param subject the kind and the name
      * @param lease what the caller gets
-     * @param waited for how long the caller waited
+     * @param waited for how long the caller waited; zero for a candidate of an election
      * @param arrival how the lease came
      */
     default void acquired(Subject subject, Lease lease, Duration waited, Arrival arrival) {}

@@ -199,13 +199,14 @@ public final class Locks implements AutoCloseable {
         }
 
         /**
-         * Sets a listener for events, as for metrics and logs. Default: none.
+         * Adds a listener for events, as for metrics and logs. Default: none.
          *
          * @param listener is called on the caller's thread where a method blocks, else on the callback executor
          * @return this builder
          */
         public Builder listener(LockListener listener) {
-            this.listener = Check.notNull("listener", listener);
+            Check.notNull("listener", listener);
+            this.listener = this.listener == null ? listener : this.listener.andThen(listener);
             return this;
         }
 

@@ -28,7 +28,7 @@ public interface Occupancy {
 
         /**
          * Reports one caller that waits and has no lease yet. Includes callers whose first request the store has not
-         * answered yet.
+         * answered yet, but no candidates of elections.
          *
          * @param subject what the caller waits for
          * @param waited for how long it has waited

@@ -4,6 +4,7 @@ import dev.holdfast.lock.DistributedLock;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.internal.Blocking;
+import dev.holdfast.lock.internal.ElectionLock;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.internal.TimerQueue;
@@ -66,7 +67,7 @@ final class Candidate {
         time = settings.time;
         timers = new TimerQueue(time);
         grace = settings.grace;
-        listener = settings.listener;
+        listener = settings.listener != null ? settings.listener : new LeaderListener() {};
         callbacks = new OrderedCallbacks(settings.callbacks);
         Long seed = settings.seed;
         backoff = new CampaignBackoff(seed == null ? Randomness.jitter(time).nextLong() : seed);
@@ -141,7 +142,9 @@ final class Candidate {
 
         @Override
         public void run() {
-            if (acquisition == null) acquisition = Futures.ask(lock::acquireAsync);
+            if (acquisition == null)
+                acquisition =
+                        Futures.ask(lock instanceof ElectionLock.Fenced own ? own::campaignAsync : lock::acquireAsync);
             CompletableFuture<LockLease> result = acquisition;
             if (!result.isDone()) {
                 // Withdrawing completes mine, possibly before this line; the acquisition is cancelled in both cases.

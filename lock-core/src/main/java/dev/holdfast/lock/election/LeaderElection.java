@@ -150,7 +150,10 @@ public final class LeaderElection implements AutoCloseable {
     public static final class Builder {
 
         final DistributedLock lock;
-        LeaderListener listener = new LeaderListener() {};
+
+        @Nullable
+        LeaderListener listener;
+
         Executor callbacks = CallbackExecutors.DEFAULT;
         Duration grace = Duration.ofSeconds(10);
         TimeSource time = TimeSource.system();
@@ -163,13 +166,14 @@ public final class LeaderElection implements AutoCloseable {
         }
 
         /**
-         * Receives the events of this candidate. By default only failures are logged.
+         * Adds a listener for the events of this candidate. By default only failures are logged.
          *
          * @param listener is called on the callback executor
          * @return this builder
          */
         public Builder listener(LeaderListener listener) {
-            this.listener = Check.notNull("listener", listener);
+            Check.notNull("listener", listener);
+            this.listener = this.listener == null ? listener : this.listener.andThen(listener);
             return this;
         }
 

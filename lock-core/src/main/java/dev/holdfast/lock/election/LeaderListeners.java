@@ -3,7 +3,6 @@ package dev.holdfast.lock.election;
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.internal.Listeners;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 
 /** Notifies two listeners of every event. */
@@ -12,7 +11,8 @@ final class LeaderListeners implements LeaderListener {
     private final Listeners<LeaderListener> both;
 
     LeaderListeners(LeaderListener first, LeaderListener second) {
-        both = new Listeners<>(LeaderListener.class, List.of(first, second));
+        both = Listeners.join(
+                LeaderListener.class, first, second, each -> each instanceof LeaderListeners pair ? pair.both : null);
     }
 
     @Override

@@ -349,7 +349,9 @@ final class AcquireAttempt {
             hadSlowGrant = true;
             ask(actions);
         } else {
-            Arrival arrival = offered != 0 ? Arrival.MESSAGE : answers.wasBusy() ? Arrival.POLL : Arrival.FRESH;
+            // A plain lock has no notifications to lose.
+            boolean polled = answers.wasBusy() && !client.isPlain;
+            Arrival arrival = offered != 0 ? Arrival.MESSAGE : polled ? Arrival.POLL : Arrival.FRESH;
             acceptGrant(granted.grant(), sent, lease, arrival, null, actions);
         }
     }

@@ -55,6 +55,9 @@ final class AcquireRequest {
     /** Whether the caller does not want to wait, but waits for a reply that shows whether the name is in use. */
     boolean awaitsIdle;
 
+    /** Whether the caller is a candidate of an election. It stands by, so listeners and gauges see no wait. */
+    boolean isCandidate;
+
     /** The timeout has passed, but the store has not answered yet. Its next answer settles the request. */
     boolean overdue;
 
@@ -92,6 +95,11 @@ final class AcquireRequest {
         this.hasOwnTimeout = wait != null && !wait.isZero();
         this.toInterrupt = interrupted ? thread : null;
         this.acquirer = thread == null ? Acquirer.ASYNCHRONOUS : new Acquirer(thread);
+    }
+
+    AcquireRequest asCandidate() {
+        isCandidate = true;
+        return this;
     }
 
     /** Takes over the caller and the trace of an earlier call, which this request continues. */
@@ -271,6 +279,6 @@ final class AcquireRequest {
     }
 
     private Duration waited() {
-        return Duration.ofNanos(client.time.nanos() - startedAt);
+        return isCandidate ? Duration.ZERO : Duration.ofNanos(client.time.nanos() - startedAt);
     }
 }

@@ -3,6 +3,8 @@ package dev.holdfast.lock.engine;
 import dev.holdfast.lock.Occupancy;
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.CallbackExecutors;
+import dev.holdfast.lock.internal.KnownSizes;
+import dev.holdfast.lock.internal.PermitVisitor;
 import dev.holdfast.lock.introspect.ClientReport;
 import dev.holdfast.lock.introspect.ClientReport.Caller;
 import dev.holdfast.lock.introspect.ClientReport.HoldReport;
@@ -10,6 +12,7 @@ import dev.holdfast.lock.introspect.ClientReport.WaitReport;
 import dev.holdfast.lock.introspect.LocalClient;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.LeaseInspector;
+import dev.holdfast.lock.spi.Mode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -150,12 +153,23 @@ final class InspectionResponder implements LocalClient, Occupancy {
                 Duration held = since(hold.startedAt);
                 Duration remaining = Duration.ofNanos(hold.remaining(client.time));
                 found.add(() -> visitor.held(subject, held, remaining));
+                Mode mode = storeLease.owner.mode();
+                found.add(() -> visitPermits(visitor, subject, mode.weight(), mode.size()));
             }
         for (AcquireRequest request : resource.waiting().all())
-            if (request.waits()) {
+            if (request.waits() && !request.isCandidate) {
                 Duration waited = since(request.startedAt);
                 found.add(() -> visitor.waiting(subject, waited));
+                found.add(() -> visitPermits(visitor, subject, 0, request.mode.size()));
             }
+    }
+
+    private void visitPermits(Visitor visitor, Subject subject, int held, int asked) {
+        if (subject.kind() == Kind.SEMAPHORE && visitor instanceof PermitVisitor counting)
+            counting.permits(
+                    subject,
+                    held,
+                    store() instanceof KnownSizes sizes ? sizes.sizeInForce(subject.name(), asked) : asked);
     }
 
     private Collection<LocalResource> resources(Optional<Subject> about) {

@@ -4,6 +4,7 @@ import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.PlainLock;
 import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.internal.ElectionLock;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Kind;
@@ -15,7 +16,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A plain lock. As in {@link NamedLock}, each acquire method submits one {@link AcquireRequest}. */
-public final class KeyLock implements PlainLock {
+public final class KeyLock implements PlainLock, ElectionLock {
 
     private final LockClient client;
     private final Subject subject;
@@ -69,6 +70,11 @@ public final class KeyLock implements PlainLock {
     @Override
     public Optional<Lease> tryAcquire(Duration wait) throws InterruptedException {
         return request(Check.waitTime(wait), Thread.currentThread()).await(KeyLock::lease);
+    }
+
+    @Override
+    public Optional<Lease> campaign(Duration wait) throws InterruptedException {
+        return request(wait, Thread.currentThread()).asCandidate().await(KeyLock::lease);
     }
 
     @Override

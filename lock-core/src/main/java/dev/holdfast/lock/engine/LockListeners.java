@@ -8,7 +8,6 @@ import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.Listeners;
 import java.time.Duration;
-import java.util.List;
 
 /** Notifies two listeners of every event. */
 public final class LockListeners implements LockListener {
@@ -16,7 +15,8 @@ public final class LockListeners implements LockListener {
     private final Listeners<LockListener> both;
 
     public LockListeners(LockListener first, LockListener second) {
-        both = new Listeners<>(LockListener.class, List.of(first, second));
+        both = Listeners.join(
+                LockListener.class, first, second, each -> each instanceof LockListeners pair ? pair.both : null);
     }
 
     @Override

@@ -1,9 +1,11 @@
 package dev.holdfast.lock.engine;
 
 import dev.holdfast.lock.DistributedLock;
+import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.internal.ElectionLock;
 import dev.holdfast.lock.internal.EngineLease;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Mode;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * A lock, or one side of a read/write lock. Each acquire method submits one {@link AcquireRequest}, and waits for it or
  * returns a future.
  */
-public final class NamedLock implements DistributedLock {
+public final class NamedLock implements DistributedLock, ElectionLock.Fenced {
 
     private final LockClient client;
     private final Subject subject;
@@ -83,6 +85,16 @@ public final class NamedLock implements DistributedLock {
     @Override
     public CompletionStage<Optional<LockLease>> tryAcquireAsync(Duration wait) {
         return request(Check.waitTime(wait), null).async(LeaseHandle.OfLock::new, Function.identity());
+    }
+
+    @Override
+    public Optional<Lease> campaign(Duration wait) throws InterruptedException {
+        return request(wait).asCandidate().await(LeaseHandle.OfLock::new);
+    }
+
+    @Override
+    public CompletionStage<LockLease> campaignAsync() {
+        return request(null, null).asCandidate().async(LeaseHandle.OfLock::new, Optional::orElseThrow);
     }
 
     @Override

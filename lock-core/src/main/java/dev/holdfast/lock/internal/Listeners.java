@@ -1,8 +1,14 @@
 package dev.holdfast.lock.internal;
 
 import java.lang.System.Logger.Level;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The listeners of one client, or none. What one of them throws is logged, and reaches neither the next nor the client. */
 public final class Listeners<L> {
@@ -14,6 +20,24 @@ public final class Listeners<L> {
     public Listeners(Class<L> type, List<L> listeners) {
         this.type = type;
         this.listeners = listeners;
+    }
+
+    /**
+     * Joins two listeners. One that is part of both is notified once.
+     *
+     * @param parts returns what a listener was joined from; null if it is a single one
+     */
+    public static <L> Listeners<L> join(Class<L> type, L first, L second, Function<L, @Nullable Listeners<L>> parts) {
+        return new Listeners<>(type, distinct(Stream.of(first, second).flatMap(each -> {
+            Listeners<L> several = parts.apply(each);
+            return several == null ? Stream.of(each) : several.listeners.stream();
+        })));
+    }
+
+    /** Drops repeats by identity: equal listeners may still be two. */
+    public static <L> List<L> distinct(Stream<L> listeners) {
+        Set<L> seen = Collections.newSetFromMap(new IdentityHashMap<>());
+        return listeners.filter(seen::add).toList();
     }
 
     public boolean isEmpty() {

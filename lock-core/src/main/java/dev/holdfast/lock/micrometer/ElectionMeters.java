@@ -28,13 +28,13 @@ final class ElectionMeters implements LeaderListener {
     private final TaggedMeters<End, Counter> lost;
     private final Counter failures;
 
-    ElectionMeters(MeterRegistry registry, MeterOptions options, String group) {
+    ElectionMeters(MeterRegistry registry, MeterOptions options, Gauges gauges, String group) {
         elected = LockMeter.ELECTED.definition().counter(registry, options, group);
         lost = new TaggedMeters<End, Counter>(
                         End.class, each -> LockMeter.ELECTION_LOST.definition().counter(registry, options, group, each))
                 .with(End.values());
         failures = LockMeter.ELECTION_FAILURES.definition().counter(registry, options, group);
-        LockMeter.LEADING.definition().gauge(registry, options, leading, AtomicInteger::get, group);
+        gauges.register(LockMeter.LEADING, leading, AtomicInteger::get, group);
     }
 
     @Override

@@ -55,12 +55,16 @@ final class LockGroup {
      * Registers the gauges. Not done in the constructor, because a scrape at the same moment could see the unfinished
      * object.
      */
-    LockGroup withGauges() {
-        gauge(LockMeter.HELD, each -> each.tally().held);
-        gauge(LockMeter.LONGEST_HOLD, each -> each.tally().longestHold);
-        gauge(LockMeter.REMAINING, LockGroup::remaining);
-        gauge(LockMeter.WAITING, each -> each.tally().waiting);
-        gauge(LockMeter.LONGEST_WAIT, each -> each.tally().longestWait);
+    LockGroup withGauges(Gauges gauges) {
+        gauges.register(LockMeter.HELD, this, each -> each.tally().held, kind, group);
+        gauges.register(LockMeter.LONGEST_HOLD, this, each -> each.tally().longestHold, kind, group);
+        gauges.register(LockMeter.REMAINING, this, LockGroup::remaining, kind, group);
+        gauges.register(LockMeter.WAITING, this, each -> each.tally().waiting, kind, group);
+        gauges.register(LockMeter.LONGEST_WAIT, this, each -> each.tally().longestWait, kind, group);
+        if (kind.equals(MeterTag.value(Kind.SEMAPHORE))) {
+            gauges.register(LockMeter.PERMITS_HELD, this, each -> each.tally().permits, group);
+            gauges.register(LockMeter.PERMITS_LIMIT, this, LockGroup::limit, group);
+        }
         return this;
     }
 
@@ -72,6 +76,11 @@ final class LockGroup {
     private double remaining() {
         long lowest = Math.min(tally().remaining, remaining.get(now()));
         return lowest == WindowedMinimum.NONE ? Double.NaN : lowest;
+    }
+
+    private double limit() {
+        long limit = tally().limit;
+        return limit == 0 ? Double.NaN : limit;
     }
 
     private OccupancySnapshot.Tally tally() {
@@ -92,9 +101,5 @@ final class LockGroup {
 
     private Counter counter(LockMeter meter) {
         return meter.definition().counter(registry, options, kind, group);
-    }
-
-    private void gauge(LockMeter meter, java.util.function.ToDoubleFunction<LockGroup> value) {
-        meter.definition().gauge(registry, options, this, value, kind, group);
     }
 }

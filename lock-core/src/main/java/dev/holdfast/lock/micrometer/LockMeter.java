@@ -28,7 +28,7 @@ public enum LockMeter {
     /** The meter {@code holdfast.lock.arrivals}. */
     ARRIVALS(counter(
             "holdfast.lock.arrivals",
-            "Acquisitions by path. `fresh`: granted on the first request; `hand_over`: local handoff "
+            "Acquisitions by path. `fresh`: granted on the first request, or a plain lock on any; `hand_over`: local handoff "
                     + "within this process, without a round trip; `message`: a waiter was notified by pub/sub; "
                     + "`poll`: a waiter found its grant by polling. A high `poll` rate means that notifications "
                     + "are being lost",
@@ -60,7 +60,11 @@ public enum LockMeter {
             Tags.KIND,
             MeterTag.GROUP)),
     /** The meter {@code holdfast.lock.waiting}. */
-    WAITING(gauge("holdfast.lock.waiting", "Callers currently waiting in this process", Tags.KIND, MeterTag.GROUP)),
+    WAITING(gauge(
+            "holdfast.lock.waiting",
+            "Callers currently waiting in this process, except candidates of elections",
+            Tags.KIND,
+            MeterTag.GROUP)),
     /** The meter {@code holdfast.lock.waiting.longest}. */
     LONGEST_WAIT(timeGauge(
             "holdfast.lock.waiting.longest",
@@ -128,6 +132,14 @@ public enum LockMeter {
     ELECTION_FAILURES(counter(
             "holdfast.election.failures",
             "Redis errors and failures of the leader's task. The candidate stays in the election",
+            MeterTag.GROUP)),
+    /** The meter {@code holdfast.semaphore.permits.held}. */
+    PERMITS_HELD(gauge("holdfast.semaphore.permits.held", "Permits currently held by this process", MeterTag.GROUP)),
+    /** The meter {@code holdfast.semaphore.permits.limit}. */
+    PERMITS_LIMIT(gauge(
+            "holdfast.semaphore.permits.limit",
+            "Total size of the semaphores that this process holds or waits for, as Redis last reported it. No value if"
+                    + " there is none",
             MeterTag.GROUP));
 
     /** Tags that several meters share. */

@@ -40,14 +40,15 @@ public final class LockMeters implements LockListener {
         this.gates = guarding;
         OccupancySnapshot counting = new OccupancySnapshot(registry.config().clock(), this::group);
         this.snapshot = counting;
+        Gauges gauges = new Gauges(registry, options);
         this.groups = Arrays.stream(Kind.values())
                 .map(kind -> new NameGroups<>(tagger, tag -> {
                     // Permits have no fencing tokens.
                     if (kind != Kind.SEMAPHORE) guarding.begin(tag);
-                    return new LockGroup(registry, options, kind, tag, counting).withGauges();
+                    return new LockGroup(registry, options, kind, tag, counting).withGauges(gauges);
                 }))
                 .toList();
-        this.elections = new NameGroups<>(tagger, group -> new ElectionMeters(registry, options, group));
+        this.elections = new NameGroups<>(tagger, group -> new ElectionMeters(registry, options, gauges, group));
     }
 
     /**
@@ -64,9 +65,8 @@ public final class LockMeters implements LockListener {
     /**
      * Creates the metrics for a registry. Meters are registered as names come into use.
      *
-     * <p>Create one per registry and give it to all clients. With two of them, only the later one would have the gauges
-     * of a group, unless different {@linkplain MeterOptions#withTags tags} keep them apart. A client that is closed and
-     * opened again may bring a new one.
+     * <p>Create one per registry and give it to all clients. If two of them use the same group, the later one takes over
+     * its gauges and logs a warning, unless different {@linkplain MeterOptions#withTags tags} keep them apart.
      *
      * @param registry where the meters are registered
      * @param options how names are grouped, and which buckets timers have
@@ -108,6 +108,12 @@ public final class LockMeters implements LockListener {
     @Override
     public void opened(Occupancy occupancy) {
         snapshot.add(occupancy);
+    }
+
+    /** Registers the gauges of the group, whose first caller may wait for ever. */
+    @Override
+    public void waiting(Subject subject) {
+        group(subject);
     }
 
     @Override

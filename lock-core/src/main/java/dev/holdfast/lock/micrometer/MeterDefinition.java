@@ -158,16 +158,23 @@ public record MeterDefinition(String name, Meter.Type type, String unit, List<Me
      */
     public <T> void gauge(
             MeterRegistry registry, MeterOptions options, T state, ToDoubleFunction<T> value, String... values) {
+        replaceGauge(registry, options, state, value, values);
+    }
+
+    <T> Meter replaceGauge(
+            MeterRegistry registry, MeterOptions options, T state, ToDoubleFunction<T> value, String... values) {
         requireType(Meter.Type.GAUGE);
         Tags all = tags(options, values);
         registry.removeByPreFilterId(new Meter.Id(name, all, null, null, type));
         if (unit.isEmpty())
-            Gauge.builder(name, state, value).description(meaning).tags(all).register(registry);
-        else
-            TimeGauge.builder(name, state, TimeUnit.NANOSECONDS, value)
+            return Gauge.builder(name, state, value)
                     .description(meaning)
                     .tags(all)
                     .register(registry);
+        return TimeGauge.builder(name, state, TimeUnit.NANOSECONDS, value)
+                .description(meaning)
+                .tags(all)
+                .register(registry);
     }
 
     private Tags tags(MeterOptions options, String... values) {

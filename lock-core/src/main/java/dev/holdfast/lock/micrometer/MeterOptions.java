@@ -57,7 +57,8 @@ public final class MeterOptions {
     /**
      * {@return the defaults: a name's group is the part before its first colon, with at most 100 groups; timers have
      * twelve buckets from 100 µs to 30 s} A name without a colon is its own group. Names with a digit and no colon, such
-     * as {@code order-42}, get a fifth of the groups (at least 20), unless a {@linkplain #withTagger tagger} is set.
+     * as {@code order-42}, get a fifth of the groups (at least 20). The prefixes {@code lock:} and {@code locks:}, and those
+     * of the Spring adapters, are skipped. A {@linkplain #withTagger tagger} replaces these rules.
      */
     public static MeterOptions defaults() {
         return DEFAULTS;

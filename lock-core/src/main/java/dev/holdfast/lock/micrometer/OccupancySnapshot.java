@@ -2,12 +2,15 @@ package dev.holdfast.lock.micrometer;
 
 import dev.holdfast.lock.Occupancy;
 import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.internal.PermitVisitor;
 import io.micrometer.core.instrument.Clock;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -28,6 +31,8 @@ final class OccupancySnapshot {
         long remaining = WindowedMinimum.NONE;
         int waiting;
         long longestWait;
+        long permits;
+        long limit;
     }
 
     private static final Tally NOTHING = new Tally();
@@ -38,7 +43,7 @@ final class OccupancySnapshot {
     private final Function<Subject, LockGroup> groups;
     private final List<WeakReference<Occupancy>> clients = new CopyOnWriteArrayList<>();
     private final ReentrantLock refreshing = new ReentrantLock();
-    private volatile @Nullable Result last;
+    private @Nullable Result last;
 
     OccupancySnapshot(Clock clock, Function<Subject, LockGroup> groups) {
         this.clock = clock;
@@ -56,30 +61,20 @@ final class OccupancySnapshot {
     }
 
     Tally of(LockGroup group) {
-        return current().getOrDefault(group, NOTHING);
-    }
-
-    private Map<LockGroup, Tally> current() {
-        Result known = fresh();
-        if (known != null) return known.tallies;
         refreshing.lock();
         try {
-            known = fresh();
-            if (known == null) last = known = new Result(compute(), clock.monotonicTime());
-            return known.tallies;
+            if (last == null || clock.monotonicTime() - last.computedNanos >= MAX_AGE)
+                last = new Result(compute(), clock.monotonicTime());
+            return last.tallies.getOrDefault(group, NOTHING);
         } finally {
             refreshing.unlock();
         }
     }
 
-    private @Nullable Result fresh() {
-        Result known = last;
-        return known != null && clock.monotonicTime() - known.computedNanos < MAX_AGE ? known : null;
-    }
-
     private Map<LockGroup, Tally> compute() {
         Map<LockGroup, Tally> tallies = new HashMap<>();
-        Occupancy.Visitor visitor = new Occupancy.Visitor() {
+        Set<Subject> semaphores = new HashSet<>();
+        Occupancy.Visitor visitor = new PermitVisitor() {
             @Override
             public void held(Subject subject, Duration held, Duration remaining) {
                 Tally tally = tally(subject);
@@ -93,6 +88,13 @@ final class OccupancySnapshot {
                 Tally tally = tally(subject);
                 tally.waiting++;
                 tally.longestWait = Math.max(tally.longestWait, waited.toNanos());
+            }
+
+            @Override
+            public void permits(Subject subject, int held, int size) {
+                Tally tally = tally(subject);
+                tally.permits += held;
+                if (semaphores.add(subject)) tally.limit += size;
             }
 
             private Tally tally(Subject subject) {

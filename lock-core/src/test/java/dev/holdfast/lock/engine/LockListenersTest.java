@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class LockListenersTest {
 
     /** What builds on other events, or is of no use to meters. */
-    private static final List<String> NOT_MEASURED = List.of("andThen(1)", "waiting(1)", "renewed(2)");
+    private static final List<String> NOT_MEASURED = List.of("andThen(1)", "renewed(2)");
 
     private static Stream<String> events(Class<?> listener) {
         return Arrays.stream(listener.getDeclaredMethods())

@@ -6,15 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.management.ThreadMXBean;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.DistributedReadWriteLock;
+import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
+import dev.holdfast.lock.LockListener;
 import dev.holdfast.lock.LockListener.Arrival;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.election.LeaderElection;
+import dev.holdfast.lock.election.LeaderListener;
 import dev.holdfast.lock.fence.InMemoryFenceGate;
 import dev.holdfast.lock.fence.StaleTokenException;
 import dev.holdfast.lock.memory.InMemoryLeaseStore;
@@ -22,10 +25,13 @@ import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.testing.FaultyStore;
 import dev.holdfast.lock.testing.FaultyStore.Fault;
+import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.lock.testing.Trampoline;
 import dev.holdfast.lock.testing.VirtualTime;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MockClock;
+import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.core.instrument.simple.SimpleConfig;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.lang.management.ManagementFactory;
@@ -71,6 +77,13 @@ class LockMetersTest {
                 Locks.builder(store).time(time).callbacks(new Trampoline()).build();
         others.add(other);
         return other;
+    }
+
+    /** A measured client without the faulty store, which has no plain locks. */
+    private Locks withPlainLocks() {
+        Locks client = client(store, meters);
+        others.add(client);
+        return client;
     }
 
     private void passes(Duration duration) {
@@ -239,6 +252,140 @@ class LockMetersTest {
         assertThat(shown(LockMeter.HELD, "group", "orders")).isEqualTo(1);
         assertThat(shown(LockMeter.WAITING, "group", "orders")).isZero();
         assertThat(shown(LockMeter.LONGEST_WAIT, "group", "orders")).isZero();
+    }
+
+    @Test
+    void theFirstCallerOfAClientIsShownWhileItWaits() {
+        Locks other = other();
+        other.lock("a", MANUAL).tryAcquire().orElseThrow();
+        other.plainLock("b").tryAcquire().orElseThrow();
+        other.semaphore("c", 1).tryAcquire().orElseThrow();
+        other.readWriteLock("d").readLock().tryAcquire().orElseThrow();
+        other.lock("e", MANUAL).tryAcquire().orElseThrow();
+        locks.lock("a").acquireAsync();
+        withPlainLocks().plainLock("b").acquireAsync();
+        locks.semaphore("c", 1).acquireAsync();
+        locks.readWriteLock("d").writeLock().acquireAsync();
+        locks.all("e", "f").acquireAsync();
+
+        for (String group : List.of("a", "b", "c", "d", "e"))
+            assertThat(registry.find("holdfast.lock.waiting")
+                            .tag("group", group)
+                            .gauge())
+                    .as(group)
+                    .isNotNull();
+        assertThat(registry.get("holdfast.lock.waiting").gauges()).allMatch(gauge -> gauge.value() == 1);
+    }
+
+    @Test
+    void aCandidateIsNoWaiter() {
+        locks.lock("leader", MANUAL).tryAcquire().orElseThrow().close();
+        LockLease leader = other().lock("leader", RENEWED).tryAcquire().orElseThrow();
+        try (LeaderElection election = LeaderElection.builder(locks.lock("leader", RENEWED))
+                .time(time)
+                .callbacks(new Trampoline())
+                .build()) {
+            election.campaign();
+            passes(Duration.ofMinutes(10));
+            assertThat(shown(LockMeter.WAITING)).isZero();
+            assertThat(shown(LockMeter.LONGEST_WAIT)).isZero();
+
+            leader.close();
+            assertThat(election.isLeader()).isTrue();
+            assertThat(registry.get("holdfast.lock.acquire").timers())
+                    .allMatch(timer -> timer.totalTime(TimeUnit.SECONDS) == 0);
+        }
+    }
+
+    @Test
+    void aContendedPlainLockIsNoLostNotification() {
+        Lease held = other().plainLock("a").tryAcquire().orElseThrow();
+        CompletableFuture<Lease> next =
+                withPlainLocks().plainLock("a").acquireAsync().toCompletableFuture();
+        held.close();
+        passes(Duration.ofSeconds(1));
+
+        assertThat(next).isCompleted();
+        assertThat(counted(LockMeter.ARRIVALS, "arrival", "poll")).isZero();
+    }
+
+    @Test
+    void permitsAndLimitsAreSummedOverTheSemaphoresOfAGroup() {
+        List<Lease> held = List.of(
+                locks.semaphore("gateway:1", 12).tryAcquire(6).orElseThrow(),
+                locks.semaphore("gateway:1", 12).tryAcquire(2).orElseThrow(),
+                locks.semaphore("gateway:2", 3).tryAcquire().orElseThrow());
+        Gauge used = registry.get("holdfast.semaphore.permits.held").gauge();
+        Gauge limit = registry.get("holdfast.semaphore.permits.limit").gauge();
+        assertThat(used.value()).isEqualTo(9);
+        assertThat(limit.value()).isEqualTo(15);
+
+        held.forEach(Lease::close);
+        passes(Duration.ofSeconds(1));
+        assertThat(used.value()).isZero();
+        assertThat(limit.value()).isNaN();
+    }
+
+    @Test
+    void listenersAddUpAndNoneIsCalledTwice() {
+        List<Subject> heard = new ArrayList<>();
+        LockListener mine = new LockListener() {
+            @Override
+            public void released(Subject subject, Duration held, ReleaseOutcome outcome) {
+                heard.add(subject);
+            }
+        };
+        try (Locks both = Locks.builder(store)
+                .time(time)
+                .listener(meters)
+                .listener(meters.andThen(mine))
+                .listener(mine)
+                .build()) {
+            both.lock("a", MANUAL).tryAcquire().orElseThrow().close();
+        }
+        assertThat(heard).hasSize(1);
+        assertThat(timed(LockMeter.HOLD, "outcome", "released")).isEqualTo(1);
+    }
+
+    @Test
+    void theListenersOfAnElectionAddUp() {
+        try (LeaderElection election = LeaderElection.builder(locks.lock("jobs", RENEWED))
+                .time(time)
+                .callbacks(new Trampoline())
+                .listener(meters.election("jobs"))
+                .listener(meters.election("jobs"))
+                .listener(new LeaderListener() {})
+                .build()) {
+            election.campaign();
+            assertThat(shown(LockMeter.LEADING)).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void twoMetersThatShareAGaugeWarnOnce() {
+        Locks second = client(store, LockMeters.on(registry));
+        others.add(second);
+        try (Logs logs = Logs.of(LockMeters.class.getName())) {
+            locks.lock("a", MANUAL).tryAcquire().orElseThrow();
+            second.lock("b", MANUAL).tryAcquire().orElseThrow();
+            assertThat(logs.warnings()).isEmpty();
+
+            second.lock("a", MANUAL).acquireAsync();
+            assertThat(logs.warnings()).singleElement().asString().contains("holdfast.lock.held", "one LockMeters");
+        }
+    }
+
+    @Test
+    void aFilterThatMergesGaugesWarnsOnce() {
+        registry.config().meterFilter(MeterFilter.ignoreTags("group"));
+        try (Logs logs = Logs.of(LockMeters.class.getName())) {
+            locks.lock("a", MANUAL).tryAcquire().orElseThrow();
+            assertThat(logs.warnings()).isEmpty();
+
+            locks.lock("b", MANUAL).tryAcquire().orElseThrow();
+            locks.lock("c", MANUAL).tryAcquire().orElseThrow();
+            assertThat(logs.warnings()).singleElement().asString().contains("MeterFilter", "withTagger");
+        }
     }
 
     @Test

@@ -47,6 +47,25 @@ class NameGroupsTest {
     }
 
     @Test
+    void aPrefixThatOnlySaysLockIsSkipped() {
+        NameTagger tagger = MeterOptions.defaults().cappedTagger();
+        assertThat(Stream.of("lock:order:42", "locks:invoice-7", "job-lock:default:s3-sync", "order-lock:alice")
+                        .map(tagger::tag))
+                .containsExactly("order", "invoice", "s3-sync", "order-lock");
+    }
+
+    @Test
+    void idsBehindAPrefixStayInTheGroupOfThePrefix() {
+        NameTagger tagger = MeterOptions.defaults().cappedTagger();
+        assertThat(Stream.of("lock:42", "lock:", "lock::a", "lock:f81d4fae-7dec-11d0-a765-00a0c91e6bf6")
+                        .map(tagger::tag))
+                .containsOnly("lock");
+        Set<String> groups = new HashSet<>();
+        for (int i = 1; i < 200; i++) groups.add(tagger.tag("lock:" + "x".repeat(i)));
+        assertThat(groups).hasSize(51).contains("lock").doesNotContain("other");
+    }
+
+    @Test
     void aTaggerThatWasSetMayUseAllGroupsForNamesWithDigits() {
         NameTagger tagger =
                 MeterOptions.defaults().withTagger(NameTagger.beforeColon()).cappedTagger();

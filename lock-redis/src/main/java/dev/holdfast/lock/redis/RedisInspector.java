@@ -1,6 +1,7 @@
 package dev.holdfast.lock.redis;
 
 import dev.holdfast.lock.internal.HolderInspector;
+import dev.holdfast.lock.internal.KnownSizes;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.LeaseInspector;
 import dev.holdfast.lock.spi.NamePage;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * and PUBSUB in addition to those for leases. In a cluster it asks each primary. It does not see subscribers at a
  * replica; this library subscribes only at primaries.
  */
-final class RedisInspector implements LeaseInspector, HolderInspector {
+final class RedisInspector implements LeaseInspector, HolderInspector, KnownSizes {
 
     private static final int MAX_ENTRIES = 1000;
 
@@ -44,6 +45,11 @@ final class RedisInspector implements LeaseInspector, HolderInspector {
     @Override
     public CompletionStage<Standing> inspectHolders(Kind kind, String name) {
         return inspect(kind, name, kind == Kind.LOCK ? 1 : MAX_ENTRIES);
+    }
+
+    @Override
+    public int sizeInForce(String name, int asked) {
+        return store.usedSizes.inForce(name, asked);
     }
 
     private CompletionStage<Standing> inspect(Kind kind, String name, int limit) {

@@ -62,8 +62,9 @@ public final class RedisLeaseStore implements LeaseStore {
             "Could not set for how long Redis keeps the last fencing token of \"{0}\": {1}."
                     + " It may stay for 48 h, whatever the tokenMemory or a clock that was ahead needs. Failures so far: {2}.";
 
+    final UsedSizes usedSizes = new UsedSizes();
+
     private final RedisTransport transport;
-    private final UsedSizes usedSizes = new UsedSizes();
     private final AtomicLong numbersNotKept = new AtomicLong();
     private final Outbox outbox;
     private final ScriptRunner runner;
@@ -122,7 +123,8 @@ public final class RedisLeaseStore implements LeaseStore {
                 granting(KeyLayout.SEMAPHORE, owner.text(), millis(lease), queue, usedSizes.argument(name, size));
         return run(LockScripts.ACQUIRE_SHARE, sizedKeys(name), args).thenApply(reply -> {
             Reply accepted = toReply(name, owner, reply);
-            usedSizes.accepted(name, size);
+            int mark = reply.indexOf("size");
+            usedSizes.accepted(name, size, mark < 0 ? size : Integer.parseInt(reply.get(mark + 1)));
             return accepted;
         });
     }
@@ -256,7 +258,7 @@ public final class RedisLeaseStore implements LeaseStore {
     @Override
     public CompletionStage<Void> resize(String name, int size) {
         return run(LockScripts.RESIZE, sizedKeys(name), granting(KeyLayout.SEMAPHORE, Integer.toString(size)))
-                .thenAccept(reply -> usedSizes.accepted(name, size));
+                .thenAccept(reply -> usedSizes.accepted(name, size, size));
     }
 
     @Override
@@ -267,7 +269,7 @@ public final class RedisLeaseStore implements LeaseStore {
                         List.of(Integer.toString(size), usedSizes.argument(name, size)))
                 .thenApply(reply -> {
                     Permits permits = permits(name, size, reply);
-                    if (reply.get(3).equals("1")) usedSizes.accepted(name, size);
+                    if (reply.get(3).equals("1")) usedSizes.accepted(name, size, permits.size());
                     return permits;
                 });
     }

@@ -17,19 +17,30 @@
 --                                       time is the server's, or -1 as in waiter_front.lua
 --          {3, size, request}           the semaphore never had the size that the owner's mode says, or has become smaller
 --                                       than what it wants; owner is not in the queue
+--          In the first two, 'size' and the size precede request if the semaphore's size is not the one in the owner's mode.
 --
 -- One script, because fitting in, numbering and queueing must not be seen half done. Repeated after a lost reply it finds
 -- its owner among the holders and answers with a new number (the last one may be somebody else's), or finds its place in
 -- the queue and answers the same.
 
 local owner, lease = ARGV[1], ARGV[2]
+local assumed = semaphore and tonumber(string.match(owner, '/(%d+)$'))
+
+local function reply(values)
+  if assumed and size ~= assumed and size ~= 0 then
+    table.insert(values, 'size')
+    table.insert(values, size)
+  end
+  table.insert(values, ARGV[6])
+  return values
+end
 
 if holds(owner) then
   hold(owner, lease)
-  return {1, mint(), ARGV[6]}
+  return reply({1, mint()})
 end
 if semaphore then
-  if not accepts_size(tonumber(string.match(owner, '/(%d+)$')), ARGV[4]) then
+  if not accepts_size(assumed, ARGV[4]) then
     return {3, size, ARGV[6]}
   end
   if is_too_much(owner) then
@@ -46,8 +57,8 @@ if not grant and redis.call('EXISTS', queue) == 0 and admits(owner) then
   grant = grant_to(owner, lease)
 end
 if grant then
-  return {1, grant, ARGV[6]}
+  return reply({1, grant})
 end
 -- A waiter whose request had to move the queue cannot rely on the front.
 local slow = ARGV[3] ~= '0' and not has_moved and is_far_back(queue, owner)
-return {0, redis.call('GET', KEYS[2]) or '0', remaining(), slow and '-1' or string.format('%.0f', now), ARGV[6]}
+return reply({0, redis.call('GET', KEYS[2]) or '0', remaining(), slow and '-1' or string.format('%.0f', now)})

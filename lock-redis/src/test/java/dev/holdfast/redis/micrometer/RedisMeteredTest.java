@@ -3,18 +3,22 @@ package dev.holdfast.redis.micrometer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.holdfast.lock.DistributedSemaphore;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
+import dev.holdfast.lock.PermitLease;
 import dev.holdfast.lock.fence.StaleTokenException;
 import dev.holdfast.lock.micrometer.LockMeters;
 import dev.holdfast.lock.redis.RedisFenceGate;
 import dev.holdfast.lock.redis.RedisLeaseStore;
+import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.testing.ClientLibrary;
 import dev.holdfast.redis.testing.FaultProxy;
 import dev.holdfast.redis.testing.RedisServer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -48,6 +52,29 @@ class RedisMeteredTest {
 
     private double count(String meter, String... tags) {
         return registry.get(meter).tags(tags).counter().count();
+    }
+
+    @Test
+    void theLimitIsTheSizeInForceWhichIsLoggedOnceIfTheCodeHasAnother() throws Exception {
+        try (Logs logs = Logs.of(RedisLeaseStore.class.getName())) {
+            DistributedSemaphore gateway = locks.semaphore("resized:" + UUID.randomUUID(), 12);
+            gateway.acquire().close();
+            assertThat(logs.warnings()).isEmpty();
+
+            others.semaphore(gateway.name(), 12).resize(8);
+            try (PermitLease held = gateway.acquire(6)) {
+                assertThat(gateway.tryAcquire(3)).isEmpty();
+                assertThat(registry.get("holdfast.semaphore.permits.held")
+                                .gauge()
+                                .value())
+                        .isEqualTo(held.permits());
+                assertThat(registry.get("holdfast.semaphore.permits.limit")
+                                .gauge()
+                                .value())
+                        .isEqualTo(8);
+            }
+            assertThat(logs.warnings()).singleElement().asString().contains(gateway.name(), "8 permits", "resize(12)");
+        }
     }
 
     @Test

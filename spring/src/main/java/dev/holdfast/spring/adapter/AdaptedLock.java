@@ -5,6 +5,7 @@ import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.PlainLock;
+import dev.holdfast.lock.internal.ElectionLock;
 import dev.holdfast.lock.internal.EngineLease;
 import dev.holdfast.lock.spi.Check;
 import java.time.Duration;
@@ -74,6 +75,10 @@ record AdaptedLock(Holdfast holdfast, String name, boolean plain, LeaseOptions o
         return plain
                 ? plainLock().tryAcquire(wait)
                 : holdfast.lock(name, options).tryAcquire(wait).map(Lease.class::cast);
+    }
+
+    Optional<Lease> campaign(Duration wait) throws InterruptedException {
+        return ((ElectionLock) (plain ? plainLock() : holdfast.lock(name, options))).campaign(wait);
     }
 
     private PlainLock plainLock() {

@@ -4,6 +4,7 @@ import dev.holdfast.Holdfast;
 import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.internal.EngineLease;
+import dev.holdfast.lock.internal.NamePrefixes;
 import dev.holdfast.lock.spi.Check;
 import java.time.Duration;
 import java.util.Optional;
@@ -61,6 +62,7 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
     public HoldfastLockProvider(Holdfast holdfast, String environment, String keyPrefix) {
         this.holdfast = holdfast;
         this.prefix = Check.notNull("keyPrefix", keyPrefix) + ':' + Check.notNull("environment", environment) + ':';
+        NamePrefixes.add(prefix);
     }
 
     @Override

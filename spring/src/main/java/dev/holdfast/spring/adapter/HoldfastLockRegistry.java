@@ -6,6 +6,7 @@ import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.internal.EngineLease;
 import dev.holdfast.lock.internal.HoldTable;
+import dev.holdfast.lock.internal.NamePrefixes;
 import dev.holdfast.lock.spi.Check;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import org.jspecify.annotations.Nullable;
+import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.ExpirableLockRegistry;
 import org.springframework.integration.support.locks.RenewableLockRegistry;
 
@@ -36,6 +38,8 @@ public final class HoldfastLockRegistry
 
     /** As in {@code RedisLockRegistry}. */
     private static final Duration DEFAULT_EXPIRE_AFTER = Duration.ofSeconds(60);
+
+    private static final StackWalker STACK = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
     private final Holdfast holdfast;
     private final String registryKey;
@@ -62,6 +66,7 @@ public final class HoldfastLockRegistry
         this.registryKey = registryKey;
         this.plain = plain;
         this.options = LeaseOptions.defaults().withDuration(expireAfter);
+        NamePrefixes.add(registryKey + ':');
     }
 
     /**
@@ -208,7 +213,11 @@ public final class HoldfastLockRegistry
 
         @Override
         public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-            return tryLock(Duration.of(Math.min(time, unit.convert(LONGEST)), unit.toChronoUnit()), null);
+            Duration wait = Duration.of(Math.min(time, unit.convert(LONGEST)), unit.toChronoUnit());
+            // The initiator has no extension point, and its followers would look like callers behind a stuck holder.
+            if (time > 0 && STACK.getCallerClass().getEnclosingClass() == LockRegistryLeaderInitiator.class)
+                return enter(null, lock -> lock.campaign(wait));
+            return tryLock(wait, null);
         }
 
         @Override

@@ -4,7 +4,6 @@ import com.google.gson.Gson;
 import dev.holdfast.Holdfast;
 import dev.holdfast.counter.micrometer.CounterMeters;
 import dev.holdfast.examples.common.Web;
-import dev.holdfast.lock.LockListener;
 import dev.holdfast.lock.election.LeaderListener;
 import dev.holdfast.lock.fence.FenceListener;
 import dev.holdfast.lock.micrometer.LockMeters;
@@ -45,12 +44,7 @@ public final class Telemetry {
 
     /** Adds the meters to a client. */
     public Holdfast.Builder meter(Holdfast.Builder builder) {
-        return meter(builder, new LockListener() {});
-    }
-
-    /** Adds the meters and another listener to a client. */
-    public Holdfast.Builder meter(Holdfast.Builder builder, LockListener beside) {
-        return builder.listener(locks.andThen(beside))
+        return builder.listener(locks)
                 .listener(CounterMeters.on(registry, options))
                 .transport(transport -> MeteredTransport.around(transport, registry, options));
     }

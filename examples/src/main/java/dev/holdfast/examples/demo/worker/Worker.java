@@ -71,7 +71,8 @@ public final class Worker implements LockListener {
         Telemetry telemetry = Telemetry.withPrefix(setup.prefix());
         fence = telemetry.fence("ledger");
         holdfast = telemetry
-                .meter(Holdfast.builder(setup.redis()), this)
+                .meter(Holdfast.builder(setup.redis()))
+                .listener(this)
                 .connectTimeout(Duration.ofSeconds(30)) // all workers start at once
                 .patience(PATIENCE)
                 .connect();

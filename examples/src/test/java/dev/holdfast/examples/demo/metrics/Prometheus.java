@@ -86,7 +86,7 @@ final class Prometheus implements AutoCloseable {
         for (long i = 0; i < steps; i++) {
             if (process.waitFor(50, TimeUnit.MILLISECONDS)) return false;
             try {
-                if (send("/-/ready").startsWith("Prometheus Server is Ready")) return true;
+                if (send("/-/ready").contains("is Ready")) return true;
             } catch (IOException notYet) {
                 // asked again
             }

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
+import dev.holdfast.Holdfast;
+import dev.holdfast.examples.common.Web;
 import dev.holdfast.examples.demo.CommandLineRun;
 import dev.holdfast.examples.demo.worker.FromWorker.Ready;
+import dev.holdfast.lock.Lease;
 import dev.holdfast.rig.ChildJvm;
 import dev.holdfast.rig.LocalRedis;
 import java.net.Socket;
@@ -18,6 +21,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -47,6 +51,7 @@ final class PrometheusTest {
     /** What takes minutes; here it takes seconds. {@code alerts_test.yml} has them with minutes. */
     private static final Map<String, List<String>> SHORTENED = Map.of(
             "HoldfastStuckHolder", List.of("> 300", "> 3"),
+            "HoldfastStuckWaiter", List.of("> 300", "> 3"),
             "HoldfastStreamStands", List.of("> 60", "> 3"));
 
     private static final Pattern PAGE = Pattern.compile("live page: (\\S+)");
@@ -81,6 +86,38 @@ final class PrometheusTest {
                 troubled.kill();
                 troubled.waitFor(10_000);
             }
+        }
+    }
+
+    @Test
+    void theFirstCallerOfAnInstanceIsShownWhileItHangs() throws Exception {
+        Prometheus.executable("prometheus");
+        try (Incident incident = new Incident();
+                Web web = Web.open("127.0.0.1", 0);
+                Holdfast holder = Holdfast.connect(incident.redis.uri());
+                Holdfast fresh = Holdfast.builder(incident.redis.uri())
+                        .listener(incident.meters)
+                        .connect();
+                Lease held = holder.lock("orders:1").acquire();
+                Prometheus prometheus = Prometheus.start(directory, """
+                        global: {scrape_interval: 500ms}
+                        scrape_configs: [{job_name: shop, static_configs: [{targets: ['%s']}]}]
+                        """.formatted(web.address()))) {
+            web.document("/metrics", Telemetry.TYPE, () -> incident.scrape().text());
+            CompletableFuture<?> hanging =
+                    fresh.lock(held.name()).acquireAsync().toCompletableFuture();
+            List<Dashboard.Query> queries = Dashboard.read().queries().stream()
+                    .filter(query -> query.expression().contains("holdfast_lock_waiting"))
+                    .toList();
+            assertThat(queries).hasSize(5);
+            for (Dashboard.Query query : queries) {
+                eventually(query.toString(), () -> prometheus.has(query.expression()));
+                System.out.println(query + " = "
+                        + Arrays.stream(prometheus.values(query.expression()))
+                                .max()
+                                .orElseThrow());
+            }
+            assertThat(hanging.cancel(false)).isTrue();
         }
     }
 

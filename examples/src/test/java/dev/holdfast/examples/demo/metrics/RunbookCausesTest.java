@@ -61,6 +61,7 @@ final class RunbookCausesTest {
     private static final String RENEWAL_FAILING = "alertname='HoldfastRenewalFailing'";
     private static final String RENEWAL_LATE = "alertname='HoldfastRenewalLate'";
     private static final String STUCK = "alertname='HoldfastStuckHolder'";
+    private static final String HANGING = "alertname='HoldfastStuckWaiter'";
     private static final String LONG_WAITS = "alertname='HoldfastWaitsTooLong'";
     private static final String ABANDONED = "alertname='HoldfastLeaseAbandoned'";
     private static final String STREAM = "alertname='HoldfastStreamStands'";
@@ -120,6 +121,8 @@ final class RunbookCausesTest {
                 cause("two locks for one resource", RunbookCausesTest::twoLocks, STALE_WRITE),
                 cause("a long script", RunbookCausesTest::longScript, RENEWAL_FAILING),
                 cause("a holder is stuck", RunbookCausesTest::stuck, STUCK),
+                cause("another program's key has no TTL", RunbookCausesTest::foreignKey, HANGING),
+                cause("a healthy election without its meters", RunbookCausesTest::standingBy),
                 cause("long holds", contended(2, 1200), LONG_WAITS),
                 cause("many callers", contended(30, 50), LONG_WAITS),
                 cause("notifications are lost", RunbookCausesTest::withoutPublish, LONG_WAITS),
@@ -299,7 +302,8 @@ final class RunbookCausesTest {
     private static Recording strangerLeads(Incident in) throws Exception {
         in.hold(in.closedLater(Holdfast.connect(in.redis.uri())), 30);
         candidate(in, in.connect()).campaign();
-        return in.once("holdfast_lock_waiting{");
+        Incident.until(() -> in.scrape().text().contains("holdfast_lock_waiting{group=\"orders\""));
+        return in.lasting();
     }
 
     private static Recording paused(Incident in) throws Exception {
@@ -406,6 +410,23 @@ final class RunbookCausesTest {
         CompletableFuture<LockLease> waiter = holdfast.lock(NAME).acquireAsync().toCompletableFuture();
         in.once("holdfast_lock_waiting{");
         assertThat(waiter).isNotDone();
+        return in.lasting();
+    }
+
+    private static Recording foreignKey(Incident in) throws Exception {
+        Holdfast holdfast = in.connect();
+        holdfast.plainCounter(NAME).increment();
+        CompletableFuture<?> waiter = holdfast.plainLock(NAME).acquireAsync().toCompletableFuture();
+        in.once("holdfast_lock_waiting_longest_seconds{");
+        assertThat(waiter).isNotDone();
+        return in.lasting();
+    }
+
+    private static Recording standingBy(Incident in) throws Exception {
+        Holdfast holdfast = in.connect();
+        for (int i = 0; i < 2; i++)
+            in.closedLater(LeaderElection.builder(holdfast.lock(NAME)).build()).campaign();
+        in.once("holdfast_lock_held_longest_seconds{");
         return in.lasting();
     }
 

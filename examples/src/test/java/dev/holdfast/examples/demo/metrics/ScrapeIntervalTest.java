@@ -153,6 +153,11 @@ final class ScrapeIntervalTest {
                         new Series("holdfast_lock_held_longest_seconds", since(EVENT - 300, 1)),
                         new Series("holdfast_lock_waiting", step(0, 1))),
                 new Situation(
+                        "somebody waits for an unknown holder",
+                        "HoldfastStuckWaiter",
+                        true,
+                        new Series("holdfast_lock_waiting_longest_seconds", since(EVENT - 300, 1))),
+                new Situation(
                         "an event of a stream does not come; that is recorded every 30 s",
                         "HoldfastStreamStands",
                         true,

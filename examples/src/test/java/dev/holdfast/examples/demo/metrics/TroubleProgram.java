@@ -98,6 +98,7 @@ final class TroubleProgram {
         again(this::slowly);
         again(() -> {
             try (PermitLease permit = holdfast.semaphore("gateway:pay", 2).acquire()) {
+                never.await(PACE, TimeUnit.MILLISECONDS);
                 permit.ensureRemaining(BRIEF);
             }
         });
