@@ -5,9 +5,9 @@
 @SuppressWarnings("module") // those that its last line names are built after it
 module dev.holdfast.lock {
     requires static transitive org.jspecify;
+    requires static java.logging;
 
     // For JdbcFenceGate alone.
-    requires static java.logging;
     requires static transitive java.sql;
 
     // For dev.holdfast.lock.micrometer alone.

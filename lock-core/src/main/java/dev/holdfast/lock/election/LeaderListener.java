@@ -2,6 +2,7 @@ package dev.holdfast.lock.election;
 
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.internal.AsyncLog;
+import dev.holdfast.lock.internal.Durations;
 import dev.holdfast.lock.spi.Check;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -54,7 +55,7 @@ public interface LeaderListener {
      */
     default void onFailure(Throwable failure, Duration pause) {
         AsyncLog.of(LeaderListener.class.getName())
-                .log(Level.WARNING, "a candidate failed and campaigns again in " + pause, failure);
+                .log(Level.WARNING, "a candidate failed and campaigns again in " + Durations.text(pause), failure);
     }
 
     /**

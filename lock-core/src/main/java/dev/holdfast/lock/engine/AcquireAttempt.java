@@ -12,6 +12,7 @@ import dev.holdfast.lock.internal.AskedAt;
 import dev.holdfast.lock.internal.Backoff;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.PlainLeaseStore;
 import dev.holdfast.lock.internal.SlowPolling;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.Kind;
@@ -76,6 +77,8 @@ final class AcquireAttempt {
 
     /** How long a store keeps a queue that nobody polls. A waiter's entry outlasts its lease, so its removal is retried longer. */
     private static final Duration QUEUE_TTL = Duration.ofMinutes(5);
+
+    private static final long LONG_WAIT = Duration.ofSeconds(10).toNanos();
 
     private static final Backoff RETRIES = new Backoff(Duration.ofMillis(20), Duration.ofMillis(250));
 
@@ -149,6 +152,7 @@ final class AcquireAttempt {
     /** Whether a grant has arrived with less than half of its lease. Only the first is requested again: the link may be that slow. */
     private boolean hadSlowGrant;
 
+    private boolean hasLoggedKey;
     private State state = Phase.SEEKING;
 
     /** Whether the store has said "granted" or "busy" before. */
@@ -370,6 +374,10 @@ final class AcquireAttempt {
                 resource.waiting().dismiss(request, actions, () -> request.result.complete(null));
         if (hasEnded()) return;
         if (isFirst) beginWaiting(actions);
+        if (!hasLoggedKey && now - startedAt() >= LONG_WAIT && client.store instanceof PlainLeaseStore plain) {
+            hasLoggedKey = true;
+            actions.add(() -> plain.logKey(resource.name()));
+        }
         // A caller that does not wait was not queued in the store. The waiting callers behind it have to be.
         if (question.askAgain || !mayBeInStore || nextOwner != null) ask(actions);
         else if (slowSince != null && question.claimAhead.isZero())

@@ -5,6 +5,8 @@ import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.spi.Kind;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Warns once about a thread that has waited for a second for a lock that it has acquired itself. The call does not fail,
@@ -16,34 +18,43 @@ final class SelfWait {
 
     private SelfWait() {}
 
-    /** Under the mutex of the hold's resource. */
-    static void check(Hold hold, List<Runnable> actions) {
-        Subject held = hold.resource.subject();
-        if (held.kind().isExclusive()) check(hold, hold.resource, actions);
+    /** Under the mutex of the resource. */
+    static void check(LocalResource resource, List<Hold> holds, List<Runnable> actions) {
+        Subject held = resource.subject();
+        if (held.kind().isExclusive()) check(held, holds, resource, actions);
         if (held.kind() != Kind.READ && held.kind() != Kind.WRITE) return;
         Subject otherSide = new Subject(held.kind() == Kind.READ ? Kind.WRITE : Kind.READ, held.name());
-        LocalResource other = hold.resource.client().resourceOf(otherSide);
-        if (other != null) actions.add(() -> other.runUnderMutex(after -> check(hold, other, after)));
+        LocalResource other = resource.client().resourceOf(otherSide);
+        if (other == null) return;
+        List<Hold> snapshot = List.copyOf(holds);
+        actions.add(() -> other.runUnderMutex(after -> check(held, snapshot, other, after)));
     }
 
-    private static void check(Hold hold, LocalResource awaited, List<Runnable> actions) {
+    private static void check(Subject held, List<Hold> holds, LocalResource awaited, List<Runnable> actions) {
+        List<AcquireRequest> waiting = awaited.waiting().all();
+        if (waiting.isEmpty()) return;
         long now = awaited.client().time.nanos();
-        for (AcquireRequest request : awaited.waiting().all()) {
+        Set<Long> threads = holds.stream().map(hold -> hold.acquirer.threadId).collect(Collectors.toSet());
+        for (AcquireRequest request : waiting) {
             Acquirer caller = request.acquirer;
-            if (caller == Acquirer.ASYNCHRONOUS || caller.threadId != hold.acquirer.threadId) continue;
+            if (caller == Acquirer.ASYNCHRONOUS || !threads.contains(caller.threadId)) continue;
             if (request.isWarned || now - request.startedAt < StoreLease.POLL_INTERVAL) continue;
             request.isWarned = true;
-            actions.add(() -> warn(caller, request.subject));
+            actions.add(() -> warn(caller, held, awaited));
         }
     }
 
-    private static void warn(Acquirer caller, Subject awaited) {
+    private static void warn(Acquirer caller, Subject held, LocalResource awaited) {
         Throwable stack = new Throwable("the second call; the first was usually made by a method further down");
         stack.setStackTrace(caller.stackTrace());
+        String hint = "use asJavaLock() for nested locking";
+        if (awaited.client().isPlain) hint = "pass the lease to the inner method";
+        else if (held.kind() == Kind.READ) hint = "use tryUpgrade()";
         LOG.log(
                 Level.WARNING,
-                "thread '" + caller.threadName + "' waits for " + awaited + " while it holds it, which blocks all JVMs."
-                        + " acquire() is not reentrant: use asJavaLock() for nested locking",
+                "thread '" + caller.threadName + "' waits for " + awaited.subject() + " while it holds " + held
+                        + ", which blocks all JVMs unless another thread releases it. acquire() is not reentrant: "
+                        + hint,
                 stack);
     }
 }

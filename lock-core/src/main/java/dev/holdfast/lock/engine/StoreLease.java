@@ -548,10 +548,8 @@ final class StoreLease implements Runnable {
         resource.runUnderMutex(actions -> {
             resource.loseExpired(actions);
             if (ended) return;
-            for (Hold hold : holds) {
-                hold.checkAbandoned(actions);
-                SelfWait.check(hold, actions);
-            }
+            for (Hold hold : holds) hold.checkAbandoned(actions);
+            SelfWait.check(resource, holds, actions);
             // A renewal has no timeout of its own, because a late reply still counts.
             if (unanswered != null && client.time.nanos() - unanswered.nanos() >= POLL_INTERVAL)
                 tellFailed(new OutcomeUnknownException("the reply to a renewal is overdue", null), actions);

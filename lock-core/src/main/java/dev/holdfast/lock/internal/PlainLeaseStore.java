@@ -35,11 +35,14 @@ public abstract class PlainLeaseStore implements LeaseStore {
     /** For subclasses. */
     protected PlainLeaseStore() {}
 
-    /** {@code SET key owner NX PX lease}; completes with whether the key was set. The owner has waited for this long. */
-    protected abstract CompletionStage<Boolean> setIfAbsent(String key, OwnerId owner, Duration lease, Duration waited);
+    /** {@code SET key owner NX PX lease}; completes with whether the key was set. */
+    protected abstract CompletionStage<Boolean> setIfAbsent(String key, OwnerId owner, Duration lease);
 
     /** Completes with whether the key exists, whatever its type. */
     protected abstract CompletionStage<Boolean> exists(String key);
+
+    /** Logs the type and TTL of a key that has been busy for 10 s: it may be no lock at all, and the inspector does not see it. */
+    public void logKey(String key) {}
 
     /** As {@link #renew}, but with the command timeout of an acquisition, because a caller waits for it. */
     protected CompletionStage<Boolean> confirm(String key, OwnerId owner, Duration lease) {
@@ -54,7 +57,7 @@ public abstract class PlainLeaseStore implements LeaseStore {
     @Override
     public final CompletionStage<Reply> acquire(String key, OwnerId owner, Duration lease, Duration waited) {
         long pause = Math.max(SHORTEST_PAUSE, Math.min(LONGEST_PAUSE, waited.toNanos() / 2));
-        return setIfAbsent(key, owner, lease, waited).thenApply(set -> set ? GRANTED : busy(pause, owner, waited));
+        return setIfAbsent(key, owner, lease).thenApply(set -> set ? GRANTED : busy(pause, owner, waited));
     }
 
     @Override

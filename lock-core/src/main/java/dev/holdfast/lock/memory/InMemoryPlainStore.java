@@ -17,7 +17,7 @@ final class InMemoryPlainStore extends PlainLeaseStore {
     }
 
     @Override
-    protected CompletionStage<Boolean> setIfAbsent(String key, OwnerId owner, Duration lease, Duration waited) {
+    protected CompletionStage<Boolean> setIfAbsent(String key, OwnerId owner, Duration lease) {
         return keys.acquire(key, owner, lease, false).thenApply(Reply.Granted.class::isInstance);
     }
 

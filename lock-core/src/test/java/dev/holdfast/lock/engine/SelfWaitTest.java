@@ -67,14 +67,19 @@ class SelfWaitTest {
     @Test
     void soIsOneOfAPlainLock() throws InterruptedException {
         assertThat(warningsOf(locks.plainLock("a")::acquire, locks.plainLock("a")::acquire))
-                .hasSize(1);
+                .singleElement()
+                .asString()
+                .as("a plain lock has no such method")
+                .doesNotContain("asJavaLock()");
     }
 
     @Test
     void soIsAReaderThatWaitsToWrite() throws InterruptedException {
         var both = locks.readWriteLock("a");
         assertThat(warningsOf(both.readLock()::acquire, both.writeLock()::acquire))
-                .hasSize(1);
+                .singleElement()
+                .asString()
+                .contains("waits for write 'a' while it holds read 'a'", "tryUpgrade()");
     }
 
     @Test

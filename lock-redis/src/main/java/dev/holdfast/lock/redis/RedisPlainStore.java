@@ -10,9 +10,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Plain locks in Redis: one string key that the application names, outside any namespace. Its value is the owner id, which
@@ -27,12 +25,8 @@ final class RedisPlainStore extends PlainLeaseStore {
     private static final Script INSPECT = load("plain_inspect.lua").allowOom().asReading();
 
     private static final System.Logger LOG = AsyncLog.of(RedisPlainStore.class.getName());
-    private static final Duration LONG_WAIT = Duration.ofSeconds(10);
 
     private final RedisLeaseStore store;
-
-    /** The owners whose long wait was logged. Each leaves in the end, as a waiter or as a holder. */
-    private final Set<OwnerId> logged = ConcurrentHashMap.newKeySet();
 
     RedisPlainStore(RedisLeaseStore store) {
         this.store = store;
@@ -43,14 +37,13 @@ final class RedisPlainStore extends PlainLeaseStore {
     }
 
     @Override
-    protected CompletionStage<Boolean> setIfAbsent(String key, OwnerId owner, Duration lease, Duration waited) {
-        if (waited.compareTo(LONG_WAIT) >= 0 && logged.add(owner)) logKey(key);
+    protected CompletionStage<Boolean> setIfAbsent(String key, OwnerId owner, Duration lease) {
         return store.runAlone(ACQUIRE, List.of(key), List.of(owner.text(), "NX", "PX", millis(lease)))
                 .thenApply(reply -> reply.get(0).equals("OK"));
     }
 
-    /** The inspector does not see plain locks, and the key may be no lock at all. */
-    private void logKey(String key) {
+    @Override
+    public void logKey(String key) {
         store.runAlone(INSPECT, List.of(key), List.of()).thenAccept(reply -> {
             long ttl = Long.parseLong(reply.get(1));
             if (ttl == -2) return;
@@ -86,7 +79,6 @@ final class RedisPlainStore extends PlainLeaseStore {
 
     @Override
     public CompletionStage<Boolean> leaveAfter(String key, OwnerId owner, Duration delay) {
-        logged.remove(owner);
         return asHolder(LEAVE, key, owner, delay);
     }
 

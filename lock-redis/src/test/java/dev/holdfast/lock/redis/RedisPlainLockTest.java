@@ -13,9 +13,8 @@ import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.PlainLock;
 import dev.holdfast.lock.ReleaseOutcome;
-import dev.holdfast.lock.spi.LeaseStore;
-import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.testing.Logs;
+import dev.holdfast.lock.testing.VirtualTime;
 import dev.holdfast.redis.NamespacedTransport;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.Script;
@@ -249,21 +248,51 @@ class RedisPlainLockTest {
     void aLongWaitIsLoggedOnceWithTheTypeAndTtlOfTheKey() {
         server.command("HSET", KEY, "name", "a cache entry");
         server.command("SET", "expiring", "theirs", "EX", "1000");
-        LeaseStore store = closing(
-                        RedisLeaseStore.over(closing(ClientLibrary.chosen().connect(server.uri()))))
-                .plainKeys();
+        VirtualTime time = new VirtualTime();
+        Locks locks = client(time);
         try (Logs logs = Logs.of(RedisPlainStore.class.getName())) {
-            int number = 0;
-            for (String key : List.of(KEY, "expiring")) {
-                OwnerId owner = OwnerId.parse("client:" + ++number + ":3000");
-                for (int seconds : List.of(9, 10, 11, 60))
-                    store.acquire(key, owner, Duration.ofSeconds(30), Duration.ofSeconds(seconds))
-                            .toCompletableFuture()
-                            .join();
-            }
-            await().until(() -> logs.messages().size() > 1);
+            var waiters = List.of(
+                    locks.plainLock(KEY).acquireAsync(),
+                    locks.plainLock("expiring").acquireAsync());
+            poll(locks, time, 9);
+            assertThat(logs.messages()).isEmpty();
+            poll(locks, time, 30);
+            assertThat(waiters).noneMatch(waiter -> waiter.toCompletableFuture().isDone());
             assertThat(logs.messages()).hasSize(2).anyMatch(line -> line.contains("type string and a TTL of 16 min"));
             assertThat(logs.warnings()).singleElement().asString().contains(KEY, "type hash and no TTL");
+        }
+    }
+
+    /** Otherwise a backlog of callers logs a line at each turn. */
+    @Test
+    void aWaitBehindOwnHoldersDoesNotCountAsALongWaitForTheKey() throws InterruptedException {
+        VirtualTime time = new VirtualTime();
+        Locks locks = client(time);
+        PlainLock lock = locks.plainLock(KEY).withOptions(HOUR);
+        try (Logs logs = Logs.of(RedisPlainStore.class.getName())) {
+            Lease first = lock.acquire();
+            var second = lock.acquireAsync().toCompletableFuture();
+            poll(locks, time, 20);
+            first.close();
+            assertThat(server.command("SET", KEY, "theirs", "NX", "EX", "1000")).isEqualTo("OK");
+            poll(locks, time, 5);
+            assertThat(second).isNotDone();
+            assertThat(logs.messages()).isEmpty();
+        }
+    }
+
+    private Locks client(VirtualTime time) {
+        return closing(Locks.builder(
+                        RedisLeaseStore.over(closing(ClientLibrary.chosen().connect(server.uri()))))
+                .time(time)
+                .build());
+    }
+
+    /** After each second, a round trip lets the replies to the polls arrive. */
+    private static void poll(Locks locks, VirtualTime time, int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            time.advance(Duration.ofSeconds(1));
+            assertThat(locks.plainLock(KEY).isHeld()).isTrue();
         }
     }
 
