@@ -1,5 +1,6 @@
 package dev.holdfast.cli;
 
+import dev.holdfast.cli.run.Signals;
 import dev.holdfast.cli.text.Console;
 import dev.holdfast.cli.text.Durations;
 import dev.holdfast.cli.text.LogMessages;
@@ -12,6 +13,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import picocli.CommandLine;
@@ -41,6 +43,9 @@ public final class Main {
 
     /** Runs the command and ends the JVM with its exit code. */
     public static void main(String[] arguments) {
+        // Until "run" handles Ctrl-C, there is nothing to release. Only "watch" needs its shutdown hook, for the
+        // terminal.
+        if (!List.of(arguments).contains("watch")) Signals.restoreDefault("INT");
         // By name, so that java.util.logging is only loaded when the library needs it.
         System.setProperty("java.util.logging.config.class", LogMessages.class.getName());
         CommandLine line = commandLine(arguments);
@@ -93,7 +98,7 @@ public final class Main {
             return ExitCode.UNAVAILABLE;
         }
         if (failure instanceof HoldfastException) {
-            Console.message(Durations.withoutIso(String.valueOf(failure.getMessage())));
+            Console.message(String.valueOf(failure.getMessage()));
             return ExitCode.UNAVAILABLE;
         }
         if (failure instanceof IllegalArgumentException) {

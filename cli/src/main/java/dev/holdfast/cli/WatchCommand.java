@@ -2,7 +2,6 @@ package dev.holdfast.cli;
 
 import dev.holdfast.cli.show.Listing;
 import dev.holdfast.cli.text.Console;
-import dev.holdfast.cli.text.Durations;
 import dev.holdfast.cli.watch.ChangeLog;
 import dev.holdfast.cli.watch.LivePage;
 import dev.holdfast.cli.watch.Screen;
@@ -66,7 +65,7 @@ final class WatchCommand implements Callable<Integer> {
                 try {
                     open = view.show(listing, selection.query());
                 } catch (BackendUnavailableException e) {
-                    view.outage(Durations.withoutIso(String.valueOf(e.getMessage())));
+                    view.outage(String.valueOf(e.getMessage()));
                 }
                 Duration pause = Duration.ofNanos((System.nanoTime() - start) * (SHARE - 1));
                 open = open && view.pause(pause.compareTo(every) > 0 ? pause : every);

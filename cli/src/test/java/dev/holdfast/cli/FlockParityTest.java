@@ -106,6 +106,25 @@ class FlockParityTest {
         assertThat(server.command("EXISTS", "holdfast:{job}:lock")).isEqualTo("0");
     }
 
+    /** A loop of short jobs spends most of its time in the startup. Here "ls" stays there, to read its URI from a FIFO. */
+    @Test
+    void ctrlCStopsTheCallingScriptBeforeAnySignalIsHandled() throws Exception {
+        try (Scripts scripts = new Scripts(server, directory)) {
+            String text = """
+                    mkfifo uri
+                    { exec 3>uri; echo $$ >opened.pid; %s; } &
+                    "$0" ls --redis-file uri
+                    echo went on >seen
+                    """.formatted(Scripts.UNTIL_GO);
+            Invocation script =
+                    scripts.start(List.of("env", "--default-signal", "bash", "-c", text, scripts.holdfast()));
+            scripts.pid("opened.pid");
+            Invocation.signal("INT", -script.pid());
+            assertThat(script.exitCode()).as(script.output()).isEqualTo(130);
+            assertThat(scripts.lines("seen")).isEmpty();
+        }
+    }
+
     @Test
     void theCommandGetsEachSignalOnceAndItsWorkerOnlyThoseOfTheGroup() throws Exception {
         List<String> seen = compare("/bin/sh", (scripts, wrapper) -> {

@@ -1,6 +1,5 @@
 package dev.holdfast.cli.doctor;
 
-import dev.holdfast.cli.text.Durations;
 import dev.holdfast.redis.connection.Address;
 
 /** Explains why a server cannot be used at all. */
@@ -39,8 +38,7 @@ final class Refusal {
                     "It may be paused, swapping, or blocked by a script: try redis-cli SCRIPT KILL.");
         return Finding.problem(
                 "reachable",
-                "cannot connect to " + server
-                        + (message.contains("Failed to connect") ? "" : ": " + Durations.withoutIso(message)),
+                "cannot connect to " + server + (message.contains("Failed to connect") ? "" : ": " + message),
                 "Check that Redis is running and listens on this host and port. For TLS, use a rediss:// URI.");
     }
 }

@@ -1,7 +1,6 @@
 package dev.holdfast.cli.run;
 
 import dev.holdfast.cli.text.Console;
-import dev.holdfast.cli.text.Durations;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.DistributedLock;
 import dev.holdfast.lock.DistributedReadWriteLock;
@@ -60,7 +59,7 @@ public record LockRequest(
                 Duration left = left(start);
                 boolean refused = e instanceof BackendUnavailableException failure && !failure.isTransient();
                 if (refused || (left != null && left.compareTo(RETRY_PAUSE) < 0)) throw e;
-                if (!reported) Console.message(Durations.withoutIso(e.getMessage() + "; still waiting for ") + name);
+                if (!reported) Console.message(e.getMessage() + "; still waiting for " + name);
                 reported = true;
                 Thread.sleep(RETRY_PAUSE.toMillis());
             }

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * The signals that are passed on to the command. {@code sun.misc.Signal} is the only way to handle them, and exists in every JDK; it is
  * called by reflection because the compiler warns of it wherever it is named. It refuses QUIT, see {@link QuitSignal}.
  */
-final class Signals {
+public final class Signals {
 
     private static final List<String> NAMES = List.of("HUP", "INT", "TERM", "USR1", "USR2");
 
@@ -60,20 +60,35 @@ final class Signals {
         return QuitSignal.handle(Path.of(dumps), () -> handler.accept(new Received("QUIT", 3)))::interrupt;
     }
 
-    /** Ends this process by the signal: bash goes on with its script after Ctrl-C if the command exits, whatever the code. */
-    static void dieOf(Received received) {
+    /**
+     * Makes the signal kill this process. The JVM would exit with a code instead, and bash goes on with its script after Ctrl-C
+     * if the command exits, whatever the code.
+     *
+     * @return false if the JVM refuses, as for QUIT
+     */
+    public static boolean restoreDefault(String name) {
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handlers = Class.forName("sun.misc.SignalHandler");
-            Object named = signal.getConstructor(String.class).newInstance(received.name());
+            Object named = signal.getConstructor(String.class).newInstance(name);
             signal.getMethod("handle", signal, handlers)
                     .invoke(null, named, handlers.getField("SIG_DFL").get(null));
-            new ProcessBuilder("/bin/sh", "-c", "kill -s " + received.name() + " $PPID")
-                    .start()
-                    .onExit()
-                    .join();
-        } catch (ReflectiveOperationException | IOException e) {
-            // QUIT is refused.
+            return true;
+        } catch (ReflectiveOperationException e) {
+            return false;
+        }
+    }
+
+    /** Ends this process by the signal. */
+    static void dieOf(Received received) {
+        try {
+            if (restoreDefault(received.name()))
+                new ProcessBuilder("/bin/sh", "-c", "kill -s " + received.name() + " $PPID")
+                        .start()
+                        .onExit()
+                        .join();
+        } catch (IOException e) {
+            // The exit code has to do.
         }
         // The first process of a container survives such a signal.
         Runtime.getRuntime().halt(ExitCode.ofSignal(received.number()));

@@ -20,8 +20,7 @@ public final class LogMessages {
         public void publish(LogRecord record) {
             if (record.getLevel().intValue() < Level.WARNING.intValue()) return;
             Throwable cause = record.getThrown();
-            Console.message(Durations.withoutIso(
-                    new SimpleFormatter().formatMessage(record) + (cause == null ? "" : ": " + cause)));
+            Console.message(new SimpleFormatter().formatMessage(record) + (cause == null ? "" : ": " + cause));
         }
 
         @Override
