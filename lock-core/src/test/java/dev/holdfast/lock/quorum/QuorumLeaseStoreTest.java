@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.HoldfastException;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.OutcomeUnknownException;
@@ -138,14 +139,13 @@ class QuorumLeaseStoreTest {
     @Test
     void aReleaseThatMissedTheMajorityEndsWhenTheVotesHaveExpired() {
         Client client = quorum.client();
-        LockLease held = acquired(quorum.client());
-        var waiter = client.locks.lock("a", options()).acquireAsync().toCompletableFuture();
-        quorum.time.advance(Duration.ofSeconds(1));
+        OwnerId owner = new OwnerId("c", 1, TestQuorum.LEASE);
+        quorum.await(client.store.acquire("a", owner, TestQuorum.LEASE, false));
+        assertThat(quorum.membersInUse()).isEqualTo(3);
         client.connections.forEach(each -> each.fault(Fault.REFUSED));
-        waiter.cancel(false);
-        held.close();
-        quorum.time.advance(Duration.ofMinutes(3));
-        assertThat(quorum.time.pending()).isZero();
+        assertThatThrownBy(() -> quorum.await(client.store.leave("a", owner))).isInstanceOf(HoldfastException.class);
+        quorum.time.advance(TestQuorum.LEASE.multipliedBy(2));
+        assertThat(quorum.await(client.store.leave("a", owner))).isFalse();
     }
 
     // ---- tokens
