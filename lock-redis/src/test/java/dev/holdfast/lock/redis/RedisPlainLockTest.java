@@ -11,6 +11,7 @@ import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.LossCause;
+import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.PlainLock;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.testing.Logs;
@@ -28,13 +29,17 @@ import dev.holdfast.redis.testing.Monitor;
 import dev.holdfast.redis.testing.RedisServer;
 import dev.holdfast.redis.testing.SecurityPage;
 import dev.holdfast.redis.testing.SentinelServers;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -166,6 +171,26 @@ class RedisPlainLockTest {
         proxy.cut(Cut.RST);
         proxy.pass();
         assertThat(caller.join().release()).isEqualTo(ReleaseOutcome.RELEASED);
+    }
+
+    /** As after a timeout. A reconnect would change the owner id, and release the old one first. */
+    @Test
+    void aCallerWhoseReplyIsLostWithoutAReconnectGetsItsLock() {
+        AtomicBoolean losesNext = new AtomicBoolean();
+        RedisTransport real = closing(ClientLibrary.chosen().connect(server.uri()));
+        InvocationHandler lossy = (self, method, args) -> {
+            Object result = method.invoke(real, args);
+            if (!(result instanceof CompletionStage<?> reply)
+                    || !Arrays.toString(args).contains("NX")
+                    || !losesNext.getAndSet(false)) return result;
+            return reply.thenCompose(lost -> CompletableFuture.failedFuture(new OutcomeUnknownException("lost", null)));
+        };
+        Locks locks = client((RedisTransport)
+                Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {RedisTransport.class}, lossy));
+        losesNext.set(true);
+        assertThat(locks.plainLock(KEY).withOptions(HOUR).tryAcquire().map(Lease::release))
+                .contains(ReleaseOutcome.RELEASED);
+        assertThat(losesNext).isFalse();
     }
 
     /** A renewal has no command timeout, so the caller would hang with the server. */
