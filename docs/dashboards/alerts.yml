@@ -96,11 +96,9 @@ groups:
             and callers are waiting in that group.
           runbook: docs/runbook.md#holdfaststuckholder
 
-      # Whoever holds. The gauge omits candidates of elections, except in older builds.
+      # Whoever holds. The gauge omits candidates of elections; in older builds they fire this alert.
       - alert: HoldfastStuckWaiter
-        expr: |
-          (max by (job, instance, kind, group) (holdfast_lock_waiting_longest_seconds) > 300)
-            unless on (job, group) (max by (job, group) (holdfast_election_leading))
+        expr: max by (job, instance, kind, group) (holdfast_lock_waiting_longest_seconds) > 300
         for: 1m
         labels:
           severity: warning

@@ -120,14 +120,12 @@ tests:
           - labels: '{alertname="HoldfastStuckHolder", instance="a", group="orders"}'
             value: 1
 
-  - name: a long wait alerts without a known holder, unless the waiter is a candidate
+  - name: a long wait alerts without a known holder, also in a group that has an election
     interval: 30s
     input_series:
       - series: 'holdfast_lock_waiting_longest_seconds{job="shop", instance="a", kind="lock", group="orders"}'
         values: '0+30x40'
-      - series: 'holdfast_lock_waiting_longest_seconds{job="shop", instance="a", kind="lock", group="dispatcher"}'
-        values: '0+30x40'
-      - series: 'holdfast_election_leading{job="shop", instance="b", group="dispatcher"}'
+      - series: 'holdfast_election_leading{job="shop", instance="b", group="orders"}'
         values: '1x40'
     promql_expr_test:
       - expr: count by (alertname, group) (ALERTS{alertstate="firing"})
