@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.testing.VirtualTime;
+import dev.holdfast.redis.connection.Address;
 import dev.holdfast.redis.connection.CommandConnection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +21,7 @@ class LazyConnectionTest {
     private final VirtualTime time = new VirtualTime();
     private final List<CompletableFuture<CommandConnection>> attempts = new ArrayList<>();
     private final List<List<String>> sent = new ArrayList<>();
-    private final LazyConnection lazy = new LazyConnection(time, TIMEOUT, () -> {
+    private final LazyConnection lazy = new LazyConnection(new Address("127.0.0.1", 7000), time, TIMEOUT, () -> {
         CompletableFuture<CommandConnection> attempt = new CompletableFuture<>();
         attempts.add(attempt);
         return attempt;
