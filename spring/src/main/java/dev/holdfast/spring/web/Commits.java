@@ -29,8 +29,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Reports commits to the attempt whose method made them. Changes no bean unless the application has idempotent handlers. */
-final class Commits
-        implements BeanPostProcessor, SmartInitializingSingleton, TransactionExecutionListener, AopInfrastructureBean {
+final class Commits implements BeanPostProcessor, SmartInitializingSingleton, AopInfrastructureBean {
 
     private static final System.Logger LOG = System.getLogger("dev.holdfast.spring");
 
@@ -68,7 +67,7 @@ final class Commits
         if (bean instanceof ConfigurableTransactionManager manager) {
             // The application's list may be immutable.
             List<TransactionExecutionListener> listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
-            listeners.add(this);
+            listeners.add(new Listener());
             manager.setTransactionExecutionListeners(listeners);
         } else if (REACTOR && bean instanceof Advised proxy && !proxy.isFrozen()) {
             Advisor[] advisors = proxy.getAdvisors();
@@ -77,23 +76,27 @@ final class Commits
         }
     }
 
-    @Override
-    public void beforeBegin(TransactionExecution transaction) {
-        HandlerCall call = HandlerCall.current();
-        if (call != null) call.attempt().committed();
-    }
+    /** Not a bean, so the application's own listener remains the only candidate for injection. */
+    private static final class Listener implements TransactionExecutionListener {
 
-    @Override
-    public void beforeCommit(TransactionExecution transaction) {
-        HandlerCall call = HandlerCall.current();
-        if (call != null && transaction.isNewTransaction() && !transaction.isReadOnly())
-            call.attempt().committing();
-    }
+        @Override
+        public void beforeBegin(TransactionExecution transaction) {
+            HandlerCall call = HandlerCall.current();
+            if (call != null) call.attempt().committed();
+        }
 
-    @Override
-    public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
-        HandlerCall call = HandlerCall.current();
-        if (call != null && failure == null) call.attempt().committed();
+        @Override
+        public void beforeCommit(TransactionExecution transaction) {
+            HandlerCall call = HandlerCall.current();
+            if (call != null && transaction.isNewTransaction() && !transaction.isReadOnly())
+                call.attempt().committing();
+        }
+
+        @Override
+        public void afterCommit(TransactionExecution transaction, @Nullable Throwable failure) {
+            HandlerCall call = HandlerCall.current();
+            if (call != null && failure == null) call.attempt().committed();
+        }
     }
 
     /** Whether a commit certainly failed. Spring's status does not tell: it may report a rollback after a lost reply. */

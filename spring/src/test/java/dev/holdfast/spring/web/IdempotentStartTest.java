@@ -11,6 +11,7 @@ import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ReactiveWebApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.reactive.result.method.annotation.RequestMappingHandlerAdapter;
@@ -55,11 +56,21 @@ class IdempotentStartTest {
         ReactiveWebApplicationContextRunner runner = withBoot.withBean(Shop.FailingCommits.class);
         runner.run(
                 context -> assertThat(context.getBean(Shop.FailingCommits.class).getTransactionExecutionListeners())
-                        .noneMatch(Commits.class::isInstance));
+                        .noneMatch(IdempotentStartTest::reportsCommits));
         runner.withBean(Plain.class)
                 .run(context -> assertThat(
                                 context.getBean(Shop.FailingCommits.class).getTransactionExecutionListeners())
-                        .anyMatch(Commits.class::isInstance));
+                        .anyMatch(IdempotentStartTest::reportsCommits));
+    }
+
+    private static boolean reportsCommits(TransactionExecutionListener listener) {
+        return listener.getClass().getEnclosingClass() == Commits.class;
+    }
+
+    @Test
+    void theApplicationsOwnTransactionListenerStaysTheOnlyOneToInject() {
+        withBoot.withBean(Plain.class)
+                .run(context -> assertThat(context).doesNotHaveBean(TransactionExecutionListener.class));
     }
 
     @Test
