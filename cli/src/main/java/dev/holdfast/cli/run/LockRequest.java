@@ -5,7 +5,6 @@ import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.DistributedLock;
 import dev.holdfast.lock.DistributedReadWriteLock;
 import dev.holdfast.lock.DistributedSemaphore;
-import dev.holdfast.lock.HoldfastException;
 import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LeaseOptions;
@@ -74,8 +73,8 @@ public record LockRequest(
                 Console.message(
                         "warning: " + name + " is also held " + (readWrite ? "without" : "with")
                                 + " --shared or --exclusive, which is a separate lock. Use one of these options in all commands");
-        } catch (HoldfastException e) {
-            // The user may have ACL permissions for one kind only.
+        } catch (RuntimeException e) {
+            // A warning must not cost the run. The user may have ACL permissions for one kind only.
         }
     }
 
