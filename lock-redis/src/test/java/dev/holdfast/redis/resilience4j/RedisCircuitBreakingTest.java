@@ -61,6 +61,10 @@ class RedisCircuitBreakingTest {
     private final List<String> transitions = new CopyOnWriteArrayList<>();
     private final List<AutoCloseable> opened = new ArrayList<>();
     private boolean frozen;
+
+    /** For how long the breaker stays open next time. */
+    private volatile Duration openFor = OPEN;
+
     private CircuitBreaker breaker;
     private Recorder recorder;
     private CircuitBreakingTransport transport;
@@ -97,7 +101,7 @@ class RedisCircuitBreakingTest {
                 "test",
                 CircuitBreakerConfig.from(CircuitBreakingTransport.defaultConfig())
                         .slidingWindow(8, 4, CircuitBreakerConfig.SlidingWindowType.COUNT_BASED)
-                        .waitDurationInOpenState(OPEN)
+                        .waitIntervalFunctionInOpenState(attempt -> openFor.toMillis())
                         .permittedNumberOfCallsInHalfOpenState(2)
                         .slowCallDurationThreshold(slow)
                         .build());
@@ -178,8 +182,9 @@ class RedisCircuitBreakingTest {
         open(COMMAND_TIMEOUT, NEVER);
         LockLease kept = takes("kept");
         LockLease released = takes("released");
+        // A forced transition could race with the one to half-open, which any release triggers.
+        openFor = Duration.ofHours(1);
         opensByAnOutage();
-        breaker.transitionToForcedOpenState();
         recorder.scripts.clear();
 
         assertThatThrownBy(() -> locks.lock("new").acquire())
@@ -209,6 +214,7 @@ class RedisCircuitBreakingTest {
         });
         assertThat(recorder.count("lock_acquire.lua")).isZero();
 
+        openFor = OPEN;
         breaker.transitionToOpenState();
         await().until(() -> {
             try {
@@ -245,12 +251,12 @@ class RedisCircuitBreakingTest {
     @DisplayName("slow replies open the breaker, too; commands issued before that are completed")
     void slowRepliesOpenTheBreaker() {
         open(NEVER, Duration.ofMillis(100));
+        openFor = Duration.ofHours(1);
         begin();
         proxy.delayReplies(Duration.ofMillis(150));
         List<CompletableFuture<LockLease>> asked = ask("asked", 4);
         await().until(() -> asked.stream().allMatch(CompletableFuture::isDone));
         assertThat(transitions).containsExactly("OPEN");
-        breaker.transitionToForcedOpenState();
         assertThat(breaker.getMetrics().getNumberOfFailedCalls()).isZero();
         assertThatThrownBy(() -> locks.lock("new").acquire())
                 .satisfies(RedisCircuitBreakingTest::assertRejectedByTheBreaker);
