@@ -1,5 +1,5 @@
 -- bounded_run.lua: takes additions in turn: all of each or nothing, or as much as there is room for within the bounds.
---+ bounded_quick.lua counter_value.lua bounded_number.lua noun_refusal.lua bounded_begin.lua
+--+ counter_value.lua bounded_number.lua noun_refusal.lua bounded_begin.lua
 --
 -- KEYS     see bounded_begin.lua
 -- ARGV[1]  expiry   see counter_value.lua
