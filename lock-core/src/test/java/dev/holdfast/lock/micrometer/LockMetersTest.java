@@ -171,6 +171,7 @@ class LockMetersTest {
         time.advance(Duration.ofSeconds(11));
         assertThatThrownBy(() -> unanswered.getNow(null)).hasCauseInstanceOf(OutcomeUnknownException.class);
         wire.fault(Fault.NONE);
+        time.advance(Duration.ofSeconds(3)); // for the undo, which close() would await in real time
         locks.close();
         assertThatThrownBy(() -> locks.lock("a", MANUAL).tryAcquire()).isInstanceOf(IllegalStateException.class);
 

@@ -86,7 +86,8 @@ class ImpatienceTest extends Scripted {
     @Test
     void twoClientsOfOneBuilderAreTwoClients() {
         ScriptedStore other = new ScriptedStore();
-        Locks.Builder builder = Locks.builder(other).time(time);
+        // close() waits for the retry timeout in real time, because this store answers no release.
+        Locks.Builder builder = Locks.builder(other).time(time).patience(Duration.ofMillis(100));
         try (Locks one = builder.build();
                 Locks two = builder.build()) {
             one.lock(NAME).acquireAsync();
