@@ -36,9 +36,9 @@ import java.util.function.UnaryOperator;
  * }
  * }</pre>
  *
- * <p>It offers only locks, and what is built on {@link #locks()}. A server that is new to the quorum takes part in
- * votes only after the {@linkplain Builder#longestLease(Duration) longest lease} has passed. So the very first lock on
- * new servers is available after a minute, unless another longest lease is set.
+ * <p>It offers only locks, and what is built on {@link #locks()}. A new server does not vote until the {@linkplain
+ * Builder#longestLease(Duration) longest lease} (1 min by default) has passed since a client first connected to it. So on
+ * new servers, acquisitions throw {@link dev.holdfast.lock.BackendUnavailableException} during that time.
  */
 public final class HoldfastQuorum implements AutoCloseable {
 

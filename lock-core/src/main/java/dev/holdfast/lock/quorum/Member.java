@@ -179,7 +179,7 @@ final class Member {
 
     private static BackendUnavailableException abstains(Duration left) {
         return BackendUnavailableException.transientFailure(
-                "it was restarted or lost its data, may have forgotten leases, and does not vote for another "
+                "it is new, restarted or flushed, may have forgotten leases, and does not vote for another "
                         + left.toMillis() + " ms",
                 null);
     }

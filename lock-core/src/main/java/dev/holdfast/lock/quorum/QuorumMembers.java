@@ -56,13 +56,9 @@ final class QuorumMembers {
                 null);
     }
 
-    /** Whether a majority answers, by the last answer or failure of each member; no I/O. */
+    /** Whether a majority can vote, by the last reply or failure of each member; no I/O. */
     ConnectionStatus status() {
-        List<Member> silent =
-                members.stream().filter(member -> !member.isAvailable()).toList();
-        if (silent.size() * 2 < members.size()) return ConnectionStatus.CONNECTED;
-        return ConnectionStatus.disconnected(BackendUnavailableException.transientFailure(
-                "no majority of the quorum answers: " + described(silent), null));
+        return roster.hasMajority() ? ConnectionStatus.CONNECTED : ConnectionStatus.disconnected(roster.noMajority());
     }
 
     private static String described(List<Member> members) {

@@ -220,8 +220,8 @@ final class Roster {
         List<Member> missing =
                 members.stream().filter(member -> !member.isAvailable()).toList();
         return BackendUnavailableException.transientFailure(
-                "only " + (members.size() - missing.size()) + " of " + members.size()
-                        + " members of the quorum answered: "
+                "no majority: only " + (members.size() - missing.size()) + " of " + members.size()
+                        + " members of the quorum can vote: "
                         + String.join(
                                 "; ", missing.stream().map(Member::describe).toList()),
                 null);

@@ -88,7 +88,7 @@ final class VoteCounter {
     HoldfastException failure() {
         mutex.lock();
         try {
-            String message = "only " + (yes + no) + " of " + size + " members of the quorum answered: "
+            String message = "only " + (yes + no) + " of " + size + " members of the quorum can vote: "
                     + String.join("; ", failures);
             if (!outcomeIsKnown) return new OutcomeUnknownException(message, null);
             return isTransient

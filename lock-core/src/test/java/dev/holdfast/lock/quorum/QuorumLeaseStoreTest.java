@@ -64,7 +64,7 @@ class QuorumLeaseStoreTest {
         client.connections.get(2).fault(Fault.REFUSED);
         assertThatThrownBy(() -> acquired(client))
                 .isInstanceOf(BackendUnavailableException.class)
-                .hasMessageContaining("only 1 of 3 members of the quorum answered")
+                .hasMessageContaining("only 1 of 3 members of the quorum can vote")
                 .hasMessageContaining("m0: refused by the test")
                 .hasMessageContaining("m2: refused by the test");
         quorum.time.advance(Duration.ofSeconds(5));
@@ -195,6 +195,20 @@ class QuorumLeaseStoreTest {
     }
 
     // ---- members that lose their data
+
+    @Test
+    void onNewServersAnAcquisitionSaysWhyAndForHowLongNoneCanVote() {
+        quorum.servers.forEach(TestQuorum.Server::restartEmpty);
+        Client client = quorum.client();
+        assertThatThrownBy(() -> acquired(client))
+                .isInstanceOf(BackendUnavailableException.class)
+                .hasMessageContaining("only 0 of 3 members of the quorum can vote: m0: it is new")
+                .hasMessageFindingMatch("does not vote for another \\d+ ms")
+                .hasMessageNotContaining("answer");
+        assertThat(client.store.connectionStatus().lastFailure()).hasMessageContaining("can vote: m0: it is new");
+        quorum.time.advance(TestQuorum.LONGEST);
+        assertThat(acquired(client).isHeld()).isTrue();
+    }
 
     @Test
     @DisplayName("a member that restarts empty gives no client a second majority")

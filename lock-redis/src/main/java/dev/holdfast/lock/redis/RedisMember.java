@@ -134,7 +134,7 @@ final class RedisMember extends QuorumMember {
         return store.run(script, allKeys, allArgs).thenApply(reply -> {
             if (reply.get(0).equals("away"))
                 throw BackendUnavailableException.transientFailure(
-                        "it was restarted or lost its data, may have forgotten leases, and does not vote for another "
+                        "it is new, restarted or flushed, may have forgotten leases, and does not vote for another "
                                 + reply.get(1) + " ms",
                         null);
             requireUsableNow(reply);

@@ -203,7 +203,7 @@ class QuorumOfServersTest {
             house.proxies.get(2).blackhole();
             assertThatThrownBy(() -> cut.lock("b", house.options()).acquire())
                     .isInstanceOf(HoldfastException.class)
-                    .hasMessageContaining("of 3 members of the quorum answered");
+                    .hasMessageContaining("of 3 members of the quorum can vote");
             eventually(() -> !kept.isHeld());
             assertThat(house.acquire(other, "kept").fencingToken()).isGreaterThan(kept.fencingToken());
             house.proxies.forEach(FaultProxy::pass);
