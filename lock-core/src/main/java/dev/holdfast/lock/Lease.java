@@ -140,12 +140,12 @@ public interface Lease extends AutoCloseable {
     }
 
     /**
-     * Releases the lease. Blocks until the store has answered, also when the
-     * thread is interrupted (the interrupt flag stays set), but no longer than the client's {@linkplain
-     * Locks.Builder#patience(Duration) patience} or the store's own timeout, whichever is longer. Never throws. A
-     * repeated call returns the first outcome.
+     * Releases the lease. Blocks until Redis replies or the {@linkplain Locks.Builder#patience(Duration) retry timeout} has
+     * passed, plus at most one command timeout, even if the thread is interrupted (the interrupt flag stays set). Never
+     * throws. A repeated call returns the first outcome.
      *
-     * @return whether the lease was still held
+     * @return {@link ReleaseOutcome#RELEASED RELEASED}; {@link ReleaseOutcome#EXPIRED EXPIRED} or {@link ReleaseOutcome#LOST
+     *     LOST} if the lease had already ended; {@link ReleaseOutcome#UNKNOWN UNKNOWN} if Redis did not reply
      */
     ReleaseOutcome release();
 
