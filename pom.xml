@@ -293,6 +293,8 @@
             <failOnWarnings>true</failOnWarnings>
             <!-- Exported to modules of this project alone. -->
             <excludePackageNames>*.internal</excludePackageNames>
+            <!-- javadoc:aggregate cannot mix named modules with those that have no module-info.java. -->
+            <skippedModules>holdfast-(spring-boot-starter|kotlin|cli|.*-example)</skippedModules>
             <quiet>true</quiet>
             <!-- Two builds of one commit give the same bytes. -->
             <notimestamp>true</notimestamp>
