@@ -87,6 +87,12 @@
       <artifactId>selenium-chrome-driver</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <!-- For the tests of the starter. -->
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -103,6 +109,30 @@
       </resource>
     </resources>
     <plugins>
+      <plugin>
+        <!-- The starter is a project of its own, to be copied. Its worker is compiled, linted and tested with the tests here. -->
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/test/java</root>
+                <root>${project.basedir}/starter/src/main/java</root>
+                <root>${project.basedir}/starter/src/test/java</root>
+              </compileSourceRoots>
+              <testExcludes>
+                <!-- ReadmeTest compiles it. -->
+                <exclude>FirstLock.java</exclude>
+              </testExcludes>
+              <compilerArgs combine.children="append">
+                <!-- A permit is held for a block that need not mention it. -->
+                <arg>-Xlint:-try</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <!-- The browser, for the tests of the check. -->
         <artifactId>maven-jar-plugin</artifactId>
