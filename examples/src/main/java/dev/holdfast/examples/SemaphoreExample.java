@@ -11,6 +11,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -50,8 +51,9 @@ public final class SemaphoreExample {
             throws InterruptedException {
         try (PermitLease permit = gateway.acquire()) {
             most.accumulateAndGet(inside.incrementAndGet(), Math::max);
-            // Makes sure that the permit is held for two more seconds, enough for the call, which goes here.
+            // Makes sure that the permit is held for two more seconds, enough for the call.
             permit.ensureRemaining(Duration.ofSeconds(2));
+            TimeUnit.MILLISECONDS.sleep(100); // the call
             inside.decrementAndGet();
         }
         return null;

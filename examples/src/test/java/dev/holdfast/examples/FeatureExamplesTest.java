@@ -42,7 +42,7 @@ final class FeatureExamplesTest {
     void aSemaphoreLimitsCalls() throws Exception {
         List<String> lines = lines(SemaphoreExample::run);
         assertThat(lines).hasSize(2);
-        assertThat(lines.get(0)).matches("20 calls made, at most [123] at a time");
+        assertThat(lines.get(0)).isEqualTo("20 calls made, at most 3 at a time");
         assertThat(lines.get(1)).isEqualTo("closed for maintenance: 3 permits held, 0 available");
     }
 
