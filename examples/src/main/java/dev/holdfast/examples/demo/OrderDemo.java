@@ -30,7 +30,8 @@ import picocli.CommandLine.Option;
         description = {
             "Each order is booked to its account in a SQL ledger, under the account's lock. Every write "
                     + "carries the lock's fencing token, and the ledger rejects stale tokens. Stock and totals are "
-                    + "atomic counters. During the run, a live page shows lock holders and waiters, and has "
+                    + "atomic counters, and a semaphore limits the calls to a simulated payment gateway. "
+                    + "During the run, a live page shows lock holders and waiters, and has "
                     + "buttons to kill, pause and resume each worker.",
             "",
             "Every JVM serves Prometheus metrics at /metrics, the workers on random ports of 127.0.0.1. "

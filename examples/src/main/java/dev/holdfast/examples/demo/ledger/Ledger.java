@@ -45,10 +45,27 @@ public final class Ledger implements AutoCloseable {
      * @param order what it was for
      * @param entered monotonic nanoseconds, on the same clock in all processes of one machine; taken after the lock was
      *     acquired
-     * @param exited taken before the lock was released; the deadline if the lease was lost; the time of the crash if the
-     *     holder was killed
+     * @param exited taken before the lock was released, also if the lease was lost; the time of the crash if the holder
+     *     was killed
+     * @param expired the last known deadline if the lease was lost before {@code exited}; otherwise {@code exited}
+     * @param paused whether the demo has suspended the worker between its request and {@code exited}
      */
-    public record Hold(String order, String account, long token, int worker, int thread, long entered, long exited) {}
+    public record Hold(
+            String order,
+            String account,
+            long token,
+            int worker,
+            int thread,
+            long entered,
+            long exited,
+            long expired,
+            boolean paused) {
+
+        /** Whether an injected pause explains that others were admitted at this time: it outlasted the lease. */
+        public boolean isPausedPastLease(long at) {
+            return paused && expired <= at;
+        }
+    }
 
     /**
      * The last moments of a killed primary. A primary acknowledges writes before its replicas have them, so writes of this
@@ -78,7 +95,8 @@ public final class Ledger implements AutoCloseable {
                 + " cents BIGINT NOT NULL, accepted BOOLEAN NOT NULL, token BIGINT NOT NULL,"
                 + " worker INT NOT NULL, thread INT NOT NULL)",
         "CREATE TABLE holds(account VARCHAR(64) NOT NULL, token BIGINT NOT NULL, worker INT NOT NULL,"
-                + " thread INT NOT NULL, entered BIGINT NOT NULL, exited BIGINT NOT NULL)",
+                + " thread INT NOT NULL, entered BIGINT NOT NULL, exited BIGINT NOT NULL,"
+                + " expired BIGINT NOT NULL, paused BOOLEAN NOT NULL)",
         "CREATE ALIAS BOOK FOR '" + LedgerClient.class.getName() + ".book'"
     };
 
@@ -117,10 +135,12 @@ public final class Ledger implements AutoCloseable {
 
     /** Records a completed hold. Never blocks: another thread writes it. */
     public void audit(Hold hold) {
-        Object[] row = {hold.account, hold.token, hold.worker, hold.thread, hold.entered, hold.exited};
+        Object[] row = {
+            hold.account, hold.token, hold.worker, hold.thread, hold.entered, hold.exited, hold.expired, hold.paused
+        };
         auditor.execute(() -> {
             try {
-                sql().update("INSERT INTO holds VALUES(?, ?, ?, ?, ?, ?)", row);
+                sql().update("INSERT INTO holds VALUES(?, ?, ?, ?, ?, ?, ?, ?)", row);
             } catch (SQLException failed) {
                 failure.set(failed);
             }
@@ -135,6 +155,22 @@ public final class Ledger implements AutoCloseable {
         if (failed != null) throw failed;
         if (!written) throw new SQLException("the holds are not recorded within a minute");
         sql().update("CREATE INDEX by_time ON holds(account, entered)");
+    }
+
+    /** Reads every hold, without its order: lock by lock, in the order of their start. */
+    public void eachHold(Consumer<Hold> sink) throws SQLException {
+        sql().each(
+                        "SELECT account, token, worker, thread, entered, exited, expired, paused FROM holds ORDER BY account, entered",
+                        row -> sink.accept(new Hold(
+                                "",
+                                row.getString(1),
+                                row.getLong(2),
+                                row.getInt(3),
+                                row.getInt(4),
+                                row.getLong(5),
+                                row.getLong(6),
+                                row.getLong(7),
+                                row.getBoolean(8))));
     }
 
     /** Reads every entry. */

@@ -24,6 +24,7 @@ public record LiveState(
         List<String> lanes,
         List<Stretch> holds,
         List<Counter> counters,
+        Semaphore semaphore,
         List<Finding> verdict) {
 
     /** The lists that have only new items. */
@@ -115,8 +116,31 @@ public record LiveState(
      */
     public record Point(double at, double operations, Arrivals arrivals, List<@Nullable Waits> waits) {}
 
-    /** @param end released, lost or died */
-    public record Stretch(String account, int worker, int thread, double from, double to, String end) {}
+    /**
+     * A hold, from its acquisition to its release.
+     *
+     * @param end released, lost or died
+     * @param stale when its lease expired, if that was during an injected pause
+     */
+    public record Stretch(
+            String account,
+            int worker,
+            int thread,
+            double from,
+            double to,
+            String end,
+            @Nullable Double stale) {}
+
+    /**
+     * The semaphore of the payment gateway.
+     *
+     * @param calls completed since the beginning
+     * @param waiters longest wait first
+     */
+    public record Semaphore(String name, int permits, long calls, List<Caller> holders, List<Caller> waiters) {}
+
+    /** A thread of a worker. */
+    public record Caller(int worker, int thread) {}
 
     /**
      * What a counter says.

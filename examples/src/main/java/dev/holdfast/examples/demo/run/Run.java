@@ -15,7 +15,9 @@ import dev.holdfast.examples.demo.orders.Orders;
 import dev.holdfast.examples.demo.run.WorkerFaults.Fault;
 import dev.holdfast.examples.demo.verdict.HoldCheck;
 import dev.holdfast.examples.demo.verdict.LedgerCheck;
+import dev.holdfast.examples.demo.verdict.OverlapCheck;
 import dev.holdfast.examples.demo.verdict.TotalsCheck;
+import dev.holdfast.examples.demo.worker.Gateway;
 import dev.holdfast.examples.demo.worker.ToWorker.Setup;
 import dev.holdfast.lock.HoldfastException;
 import dev.holdfast.lock.spi.TimeSource;
@@ -183,6 +185,7 @@ public final class Run implements AutoCloseable {
                 totals(lapse),
                 holds.tokens(),
                 holds.overlaps(),
+                OverlapCheck.ofSemaphore(Gateway.PERMITS, runState.gatewayCalls(), lapse),
                 processed));
         findings.addAll(faults);
         workerFaults.byHand().ifPresent(findings::add);

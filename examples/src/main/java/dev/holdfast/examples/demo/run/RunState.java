@@ -38,6 +38,7 @@ final class RunState {
     private final List<Hold> refused = new ArrayList<>();
     private final List<Doubt> doubts = new ArrayList<>();
     private final Tally all = new Tally();
+    private final GatewayState gateway = new GatewayState();
     private final List<String> busiest;
     private final HoldLines lines;
 
@@ -102,6 +103,8 @@ final class RunState {
             event("loss", text, lost.account());
         } else if (message instanceof Trouble trouble) {
             event("trouble", "worker %d: %s".formatted(worker.worker, trouble.text()), null);
+        } else {
+            gateway.received(worker, message);
         }
     }
 
@@ -117,9 +120,7 @@ final class RunState {
         Outcome outcome = leaving.result().outcome();
         count(worker, outcome.name());
         doubts.addAll(leaving.result().doubts());
-        Hold over = leaving.held()
-                ? over(worker, hold, leaving.at(), "released")
-                : over(worker, hold, Math.min(leaving.at(), hold.until()), "lost");
+        Hold over = over(worker, hold, leaving.at(), leaving.held() ? "released" : "lost");
         if (outcome != Outcome.REFUSED) return;
         refused.add(over);
         String text = "stale write by worker %d to account %s rejected: token %d is older than %d";
@@ -129,12 +130,23 @@ final class RunState {
 
     /** @param end released, lost or died */
     private Hold over(WorkerState worker, Holding hold, long exited, String end) {
-        Hold over =
-                new Hold(hold.order(), hold.account(), hold.token(), worker.worker, hold.thread(), hold.at(), exited);
+        long expired = end.equals("released") ? exited : Math.min(exited, hold.until());
+        boolean paused = worker.wasPausedSince(hold.at() - hold.waited());
+        Hold over = new Hold(
+                hold.order(),
+                hold.account(),
+                hold.token(),
+                worker.worker,
+                hold.thread(),
+                hold.at(),
+                exited,
+                expired,
+                paused);
         audit.accept(over);
         if (running && hold.at() - begun >= 0 && exited - hold.at() > 0) {
+            Double stale = paused && expired < exited ? seconds(expired) : null;
             lines.over(new LiveState.Stretch(
-                    hold.account(), worker.worker, hold.thread(), seconds(hold.at()), seconds(exited), end));
+                    hold.account(), worker.worker, hold.thread(), seconds(hold.at()), seconds(exited), end, stale));
         }
         return over;
     }
@@ -147,10 +159,11 @@ final class RunState {
             // One that never began has not done its work.
             if (one.state.equals("running") || one.state.equals("paused")) one.state = "done";
             for (Holding hold : one.holds.values()) {
-                interrupted.add(over(one, hold, Math.min(now, hold.until()), "died"));
+                interrupted.add(over(one, hold, now, "died"));
             }
             one.holds.clear();
             one.waits.clear();
+            gateway.ended(one, now);
         });
     }
 
@@ -161,7 +174,9 @@ final class RunState {
      */
     void mark(int worker, String state, String kind, String text, @Nullable String account) {
         run(() -> {
-            workers.get(worker - 1).state = state;
+            WorkerState one = workers.get(worker - 1);
+            one.state = state;
+            if (!state.equals("running")) one.suspended = time.nanos();
             event(kind, text, account);
         });
     }
@@ -218,6 +233,11 @@ final class RunState {
         return get(() -> List.copyOf(interrupted));
     }
 
+    /** The holds of the gateway's permits. */
+    List<Hold> gatewayCalls() {
+        return get(gateway::calls);
+    }
+
     List<Doubt> doubts() {
         return get(() -> List.copyOf(doubts));
     }
@@ -253,6 +273,7 @@ final class RunState {
                     lines.lanes(),
                     lines.takeFresh(),
                     counters,
+                    gateway.view(),
                     verdict);
             points.clear();
             return state;

@@ -23,9 +23,16 @@ final class WorkerState {
     /** Starting, running, paused, killed or done. */
     String state = "starting";
 
+    /** When the demo last suspended the process, to pause or to kill it. */
+    long suspended = Long.MIN_VALUE;
+
     WorkerState(int worker, long pid) {
         this.worker = worker;
         this.pid = pid;
+    }
+
+    boolean wasPausedSince(long nanos) {
+        return suspended >= nanos;
     }
 
     /** @param seconds converts a time of a worker to seconds since the run began */

@@ -7,19 +7,13 @@ import dev.holdfast.examples.common.Text;
 import dev.holdfast.examples.demo.ledger.Ledger;
 import dev.holdfast.examples.demo.ledger.Ledger.Lapse;
 import java.sql.SQLException;
-import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Checks the holds of each lock in the order of their start: tokens strictly grow, and no hold starts before all
- * earlier ones have ended. Tokens must also grow from entry to entry of the ledger.
+ * Checks the holds of each lock in the order of their start: tokens strictly grow, and holds do not
+ * {@linkplain OverlapCheck overlap}. Tokens must also grow from entry to entry of the ledger.
  *
- * <p>A worker may be stopped between the grant and its first look at the clock. If the lease has expired by then, the
- * worker knows it, and there is no hold; the ledger only has to refuse its write. Such late starts are counted and have
- * no order.
- *
- * <p>If a primary was killed, its last grants may be lost, and a second holder may be admitted beside the first. That
- * is no fault but the reason for fencing: such overlaps are counted, and the tokens in the ledger still have to grow.
+ * <p>A worker may be stopped between the grant and its first look at the clock. If the lease has expired by then, its
+ * start is too late to order its token. Such late starts are counted, and the tokens in the ledger still have to grow.
  */
 public final class HoldCheck {
 
@@ -30,7 +24,7 @@ public final class HoldCheck {
             FROM (
                 SELECT *, LAG(token) OVER by_time AS token_before, LAG(worker) OVER by_time AS worker_before,
                     LAG(thread) OVER by_time AS thread_before
-                FROM holds WHERE exited > entered WINDOW by_time AS (PARTITION BY account ORDER BY entered))
+                FROM holds WHERE expired > entered WINDOW by_time AS (PARTITION BY account ORDER BY entered))
             WHERE token <= token_before
             """;
 
@@ -43,33 +37,26 @@ public final class HoldCheck {
             WHERE token <= before
             """;
 
-    /** A line for each two holds at the same time, and whether the grant of the first one may be lost. */
-    private static final String OVERLAPS = """
-            SELECT 'worker ' || late.worker || ' thread ' || late.thread || ' entered ' || late.account || ' '
-                || (early.exited - late.entered) / 1000 || ' us before worker ' || early.worker || ' thread '
-                || early.thread || ' left', early.entered <= ? AND early.exited >= ?
-            FROM holds early JOIN holds late ON late.account = early.account
-                AND late.entered > early.entered AND late.entered < early.exited
-            WHERE late.exited > late.entered
-            """;
-
     private static final String CLOSEST = """
             SELECT MIN(entered - before) FROM (
                 SELECT entered, LAG(exited) OVER (PARTITION BY account ORDER BY entered) AS before
-                FROM holds WHERE exited > entered)
+                FROM holds)
+            WHERE entered >= before
             """;
 
     private static final String COUNTS = """
-            SELECT COUNT(*), COUNT(DISTINCT CASE WHEN exited > entered THEN account END),
-                COUNT(CASE WHEN exited <= entered THEN 1 END)
+            SELECT COUNT(*), COUNT(DISTINCT CASE WHEN expired > entered THEN account END),
+                COUNT(CASE WHEN expired <= entered THEN 1 END)
             FROM holds
             """;
 
+    private final Ledger ledger;
     private final Sql sql;
     private final Lapse lapse;
 
     /** @param lapse the time in which grants may have been lost */
     public HoldCheck(Ledger ledger, Lapse lapse) {
+        this.ledger = ledger;
         this.sql = ledger.sql();
         this.lapse = lapse;
     }
@@ -88,22 +75,11 @@ public final class HoldCheck {
     }
 
     public Finding overlaps() throws SQLException {
-        Faults faults = new Faults();
-        AtomicLong lost = new AtomicLong();
-        sql.each(
-                OVERLAPS,
-                row -> {
-                    if (row.getBoolean(2)) lost.incrementAndGet();
-                    else faults.add(row.getString(1));
-                },
-                lapse.to(),
-                lapse.from());
-        String text = seen();
-        if (lapse != Lapse.NONE) text += ", " + lost + " overlapping a grant lost in the failover";
-        Optional<Object> closest = sql.find(CLOSEST);
-        if (closest.isPresent()) {
-            text += ", smallest gap " + ((Number) closest.get()).longValue() / 1_000 + " us";
-        }
-        return faults.finding("no overlap", text);
+        OverlapCheck check = new OverlapCheck(1, lapse);
+        ledger.eachHold(check::add);
+        String gap = sql.find(CLOSEST)
+                .map(closest -> ", smallest gap " + ((Number) closest).longValue() / 1_000 + " us")
+                .orElse("");
+        return check.finding("no overlap", seen() + gap);
     }
 }

@@ -39,6 +39,23 @@ public sealed interface FromWorker {
      */
     record Leaving(int thread, long at, boolean held, Result result) implements FromWorker {}
 
+    /** The thread begins to acquire a permit of the gateway's semaphore. */
+    record PermitRequested(int thread) implements FromWorker {}
+
+    /**
+     * The thread holds a permit.
+     *
+     * @param until when the lease ends unless it is renewed
+     */
+    record PermitAcquired(int thread, long requested, long at, long until) implements FromWorker {}
+
+    /**
+     * The thread will now release its permit.
+     *
+     * @param held whether the lease was still valid by then
+     */
+    record PermitReleased(int thread, long at, boolean held) implements FromWorker {}
+
     /** A lease was lost, as reported to the lock's listener. */
     record Lost(String account, String cause) implements FromWorker {}
 

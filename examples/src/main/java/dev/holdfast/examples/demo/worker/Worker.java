@@ -59,9 +59,11 @@ public final class Worker implements LockListener {
     private final AtomicInteger working;
     private final FenceListener fence;
     private final Holdfast holdfast;
+    private final LeaseOptions options;
+    private final Gateway gateway;
     private volatile boolean clinging;
 
-    private Worker(Setup setup, ParentJvm coordinator) throws IOException {
+    private Worker(Setup setup, ParentJvm coordinator) throws IOException, InterruptedException {
         this.setup = setup;
         this.coordinator = coordinator;
         inboxes = Stream.<BlockingQueue<List<Order>>>generate(LinkedBlockingQueue::new)
@@ -76,11 +78,21 @@ public final class Worker implements LockListener {
                 .connectTimeout(Duration.ofSeconds(30)) // all workers start at once
                 .patience(PATIENCE)
                 .connect();
+        options = LeaseOptions.defaults().withDuration(Duration.ofMillis(setup.leaseMillis()));
+        gateway = new Gateway(
+                holdfast.semaphore(setup.prefix() + Gateway.NAME, Gateway.PERMITS)
+                        .withOptions(options),
+                coordinator);
+        // On a busy machine, the first acquisition and renewal of a cold JVM can outlast the demo's short lease.
+        try (LockLease first =
+                holdfast.lock(accounts() + "warm-up:" + setup.worker()).acquire()) {
+            first.renew();
+        }
         // Open until the process ends.
         coordinator.send(new Ready(telemetry.serve()));
     }
 
-    public static void main(String[] args) throws IOException {
+    public static void main(String[] args) throws IOException, InterruptedException {
         ParentJvm coordinator = ParentJvm.connect();
         Worker worker = new Worker(coordinator.next(Setup.class), coordinator);
         for (int thread = 1; thread <= worker.inboxes.size(); thread++) worker.start(thread);
@@ -121,6 +133,7 @@ public final class Worker implements LockListener {
                     boolean refused = true;
                     while (refused) refused = process(thread, order, processor) == Outcome.REFUSED;
                 }
+                gateway.call(thread);
             }
         }
     }
@@ -134,7 +147,6 @@ public final class Worker implements LockListener {
         String account = order.account();
         long began = time.nanos();
         coordinator.send(new Waiting(thread, order.id(), account, began));
-        LeaseOptions options = LeaseOptions.defaults().withDuration(Duration.ofMillis(setup.leaseMillis()));
         LockLease lease = holdfast.lock(accounts() + account, options).acquire();
         long token = lease.fencingToken();
         long at = time.nanos();
@@ -161,7 +173,8 @@ public final class Worker implements LockListener {
 
     @Override
     public void lost(Subject subject, Duration held, LossCause cause) {
-        coordinator.send(new Lost(account(subject), cause.name()));
+        if (subject.name().startsWith(accounts())) coordinator.send(new Lost(account(subject), cause.name()));
+        else coordinator.send(new Trouble("lost its permit for the gateway: " + cause));
     }
 
     @Override
@@ -179,6 +192,6 @@ public final class Worker implements LockListener {
     }
 
     private String account(Subject subject) {
-        return subject.name().replace(accounts(), "");
+        return subject.name().replace(accounts(), "").replace(setup.prefix(), "");
     }
 }

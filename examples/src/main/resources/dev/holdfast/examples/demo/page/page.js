@@ -50,12 +50,13 @@ function showFigures({ totals }, points) {
   figure('refused', grouped(totals.refused), '', totals.refused);
 }
 
-function threadRow(thread, now) {
-  const row = make('tr', thread.phase);
+/** @param permit holding or waiting, if the thread is at the semaphore */
+function threadRow(thread, now, permit, semaphore) {
+  const row = make('tr', permit ? 'permit' : thread.phase);
   row.append(
     make('td', 'n', thread.thread),
-    make('td', 'is', { holding: 'holds', waiting: 'waits', idle: '–' }[thread.phase]),
-    make('td', 'lock', thread.account || ''),
+    make('td', 'is', { holding: 'holds', waiting: 'waits', idle: '–' }[permit || thread.phase]),
+    make('td', 'lock', permit ? semaphore : thread.account || ''),
     make('td', 'token', thread.token || ''),
     make('td', 'for', thread.account ? millis(Math.max(0, 1000 * (now - thread.since))) + ' ms' : ''));
   row.children[2].title = thread.account || '';
@@ -87,25 +88,27 @@ function workerPanel({ worker, pid }) {
   table.setAttribute('aria-label', 'Threads of worker ' + worker);
   table.append(thead, tbody);
   panel.append(head, table);
-  const show = (last, running, now) => {
+  const show = (last, running, now, { name, holders, waiters }) => {
     panel.className = `worker ${hue(worker)} ${last.state}`;
     state.textContent = last.state;
     orders.textContent = grouped(operations(last.totals)) + ' orders';
     control.show(last.state, running);
-    tbody.replaceChildren(...last.threads.map(thread => threadRow(thread, now)));
+    const among = (callers, { thread }) => callers.some(caller => caller.worker === worker && caller.thread === thread);
+    const permit = thread => among(holders, thread) && 'holding' || among(waiters, thread) && 'waiting';
+    tbody.replaceChildren(...last.threads.map(thread => threadRow(thread, now, permit(thread), name)));
   };
   return { panel, show };
 }
 
 const panels = new Map();
 
-function showWorkers({ workers, phase, elapsed }) {
+function showWorkers({ workers, phase, elapsed, semaphore }) {
   for (const worker of workers) {
     if (!panels.has(worker.worker)) {
       panels.set(worker.worker, workerPanel(worker));
       at('workers').append(panels.get(worker.worker).panel);
     }
-    panels.get(worker.worker).show(worker, phase === 'running', elapsed);
+    panels.get(worker.worker).show(worker, phase === 'running', elapsed, semaphore);
   }
 }
 
@@ -143,6 +146,21 @@ function queueRow(account, holder, waiters, now) {
   return row;
 }
 
+/** A chip for each permit, with its holder if it has one, and the waiters behind them. */
+function showSemaphore({ name, permits, calls, holders, waiters }) {
+  at('permits').textContent = `at most ${permits} gateway calls at a time, ${grouped(calls)} so far; holders ← waiters`;
+  const chips = make('span', 'chips');
+  chips.setAttribute('aria-hidden', 'true');
+  chips.append(
+    ...holders.map(({ worker, thread }) => chip(worker, thread, 'holder')),
+    ...Array.from({ length: permits - holders.length }, () => make('span', 'chip', 'free')),
+    make('span', 'behind', '←'),
+    ...waiters.map(({ worker, thread }) => chip(worker, thread)));
+  const row = make('li');
+  row.append(make('span', 'lock', name), make('span', 'unseen', `: ${holders.length} holders, ${waiters.length} waiters`), chips);
+  at('semaphore').replaceChildren(row);
+}
+
 function counterRow({ name, value, of }) {
   const row = make('li');
   row.append(make('span', 'name', name), make('b', '', spaced(value)), make('span', 'of', of ? 'of ' + spaced(of) : ''));
@@ -174,7 +192,9 @@ function showVerdict(state) {
   at('verdict-title').textContent = state.phase === 'passed' ? 'All checks passed' : 'A check failed';
   at('checks').replaceChildren(...state.verdict.map(check => {
     const row = make('li', check.passed ? '' : 'bad');
-    row.append(make('span', 'mark', check.passed ? '✓' : '✗'), make('b', '', check.name), make('span', '', check.text.replace(/(\d) (?=\d{3})/g, '$1\u202f')));
+    const text = make('span', '', check.text.replace(/(\d) (?=\d{3})/g, '$1\u202f'));
+    text.append(...check.details.map(detail => make('small', '', detail)));
+    row.append(make('span', 'mark', check.passed ? '✓' : '✗'), make('b', '', check.name), text);
     return row;
   }));
 }
@@ -188,6 +208,7 @@ function show(state) {
   showPhase(state);
   showFigures(state, state.points);
   showWorkers(state);
+  showSemaphore(state.semaphore);
   fill('counters', state.counters.map(counterRow), 'not read yet');
   fill('queues', queues(state), 'no waiters');
   fill('events', state.events.slice().reverse().map(eventRow), 'no events yet');

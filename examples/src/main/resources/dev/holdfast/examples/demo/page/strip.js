@@ -2,7 +2,8 @@
 
 /**
  * Who held which lock, and when: a row for each lock, a bar for each hold, in the colour of its worker. Two bars at the same
- * time in the same row would be an overlap; it is drawn high and red, and counted.
+ * time in the same row would be an overlap; it is drawn high and red, and counted. A holder that was paused past its lease
+ * goes on as a thin bar until its release: the pause explains the holds beside it, which are counted separately.
  */
 const Strip = (() => {
   const KEPT = 12;
@@ -10,11 +11,12 @@ const Strip = (() => {
   const BAR = 14;
   const TOP = 18;
   const AXIS = 20;
-  const LABEL = 78;
 
   const holds = new Map();
   const overlaps = new Set();
+  const explained = new Set();
   const marks = new Map();
+  let label = 0;
   let lanes = [];
   let open = [];
   let now = 0;
@@ -22,6 +24,7 @@ const Strip = (() => {
 
   const paint = worker => colour('--w' + ((worker - 1) % 8 + 1));
   const key = hold => `${hold.account}|${hold.worker}.${hold.thread}|${hold.from}`;
+  const valid = hold => hold.stale ?? hold.to;
   const who = hold => `worker ${hold.worker}, thread ${hold.thread}`;
 
   function take(state) {
@@ -40,9 +43,9 @@ const Strip = (() => {
     return true;
   }
 
-  /** What a worker holds now. One that is stopped cannot renew, so its leases end at their last known deadlines. */
+  /** What a worker holds now. One that is killed cannot renew, so its leases end at their last known deadlines. */
   function opened({ worker, state, threads }) {
-    const stopped = state === 'paused' || state === 'killed';
+    const stopped = state === 'killed';
     return threads.filter(({ phase }) => phase === 'holding').map(({ thread, account, since, until }) =>
       ({ worker, thread, account, from: since, to: stopped ? Math.min(now, until) : now }));
   }
@@ -50,11 +53,14 @@ const Strip = (() => {
   /** The holds of one lock in the order of entering, each with whether somebody else was still in. */
   function row(account) {
     const all = [...holds.values()].filter(hold => hold.account === account && hold.from <= now).sort((a, b) => a.from - b.from);
-    let in_ = null;
+    let validUntil = 0;
+    let heldUntil = 0;
     for (const hold of all) {
-      hold.over = in_ && hold.from < in_.to ? Math.min(hold.to, in_.to) : 0;
+      hold.over = hold.from < Math.min(validUntil, valid(hold)) ? Math.min(hold.to, validUntil) : 0;
       if (hold.over) overlaps.add(key(hold));
-      if (!in_ || hold.to > in_.to) in_ = hold;
+      else if (hold.from < heldUntil) explained.add(key(hold));
+      validUntil = Math.max(validUntil, valid(hold));
+      heldUntil = Math.max(heldUntil, hold.to);
     }
     return all;
   }
@@ -70,17 +76,18 @@ const Strip = (() => {
     const ctx = canvas.getContext('2d');
     ctx.scale(ratio, ratio);
     ctx.font = '12px system-ui, sans-serif';
-    const x = time => LABEL + (time - (now - span)) / span * (width - LABEL - 4);
+    label = Math.min(width / 2, Math.max(40, ...lanes.map(account => ctx.measureText(account).width)) + 12);
+    const x = time => label + (time - (now - span)) / span * (width - label - 4);
     const ends = { lost: colour('--warn'), died: colour('--bad') };
     drawAxis(ctx, x, span, width, height);
     lanes.forEach((account, index) => {
       const middle = TOP + index * ROW + ROW / 2;
       ctx.fillStyle = colour('--text');
       ctx.textAlign = 'left';
-      ctx.fillText(account, 0, middle + 4, LABEL - 8);
+      ctx.fillText(account, 0, middle + 4, label - 8);
       ctx.save();
       ctx.beginPath();
-      ctx.rect(LABEL, 0, width - LABEL, height);
+      ctx.rect(label, 0, width - label, height);
       ctx.clip();
       for (const hold of row(account)) if (hold.to >= now - span) drawHold(ctx, hold, x, middle, ends[hold.end]);
       for (const hold of open) if (hold.account === account) drawOpen(ctx, hold, x, middle);
@@ -101,18 +108,19 @@ const Strip = (() => {
       ctx.moveTo(x(time), TOP);
       ctx.lineTo(x(time), height - AXIS);
       ctx.stroke();
-      if (x(time) > LABEL + 12 && x(time) < width - 18) ctx.fillText((step < 1 ? time.toFixed(1) : time) + ' s', x(time), height - 5);
+      if (x(time) > label + 12 && x(time) < width - 18) ctx.fillText((step < 1 ? time.toFixed(1) : time) + ' s', x(time), height - 5);
     }
     lanes.forEach((account, index) => {
       ctx.fillStyle = colour('--line');
-      ctx.fillRect(LABEL, TOP + index * ROW + ROW / 2, width - LABEL, 1);
+      ctx.fillRect(label, TOP + index * ROW + ROW / 2, width - label, 1);
     });
   }
 
   function drawHold(ctx, hold, x, middle, end) {
     const from = x(hold.from);
     ctx.fillStyle = paint(hold.worker);
-    ctx.fillRect(from, middle - BAR / 2, Math.max(1, x(hold.to) - from), BAR);
+    ctx.fillRect(from, middle - BAR / 2, Math.max(1, x(valid(hold)) - from), BAR);
+    ctx.fillRect(x(valid(hold)), middle + BAR / 2 + 1, x(hold.to) - x(valid(hold)), 3);
     if (end) {
       ctx.fillStyle = end;
       ctx.fillRect(x(hold.to) - 1, middle - BAR / 2 - 4, 3, BAR + 8);
@@ -137,7 +145,7 @@ const Strip = (() => {
     for (const event of marks.values()) {
       if (event.at < now - span || event.at > now) continue;
       const { letter, colour: name } = Marks[event.kind];
-      const place = Math.max(LABEL + 6, x(event.at));
+      const place = Math.max(label + 6, x(event.at));
       const index = lanes.indexOf(event.account);
       ctx.strokeStyle = ctx.fillStyle = colour(name);
       ctx.setLineDash([3, 3]);
@@ -167,7 +175,8 @@ const Strip = (() => {
       at('strip-workers').replaceChildren(...workers.map(({ worker }) => swatch('w' + ((worker - 1) % 8 + 1), 'worker ' + worker)));
     }
     const count = overlaps.size;
-    at('overlaps').textContent = count ? `${count} overlapping holds` : 'no overlap';
+    at('overlaps').textContent = (count ? `${count} overlapping holds` : 'no overlap')
+      + (explained.size ? `, apart from ${explained.size} beside a holder paused past its lease` : '');
     at('overlaps').classList.toggle('bad', count > 0);
     at('strip').dataset.holds = holds.size;
     at('strip').dataset.marks = [...marks.values()].map(event => event.kind).join(' ');

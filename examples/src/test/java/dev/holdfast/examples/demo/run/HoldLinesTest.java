@@ -11,7 +11,7 @@ final class HoldLinesTest {
     private final HoldLines lines = new HoldLines(List.of("A"));
 
     private Stretch held(String account, double from, double to) {
-        Stretch hold = new Stretch(account, 1, 2, from, to, "released");
+        Stretch hold = new Stretch(account, 1, 2, from, to, "released", null);
         lines.over(hold);
         return hold;
     }

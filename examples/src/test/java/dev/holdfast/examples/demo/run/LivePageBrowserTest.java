@@ -32,6 +32,7 @@ final class LivePageBrowserTest {
         try (Chromium browser = Chromium.start(profile)) {
             browser.width(1280);
             showsWhatMustNotBe(browser);
+            showsAPausedHolderOnAPhone(browser);
             browser.assertNothingWentWrong();
         }
     }
@@ -40,7 +41,7 @@ final class LivePageBrowserTest {
     @Tag("demo")
     void showsTheRunAndPassesOnWhatIsPressed() throws Exception {
         Settings settings =
-                new Settings(Servers::start, 3, 3, 300, 1_000, 200, false, false, false, OrderFile.sample());
+                new Settings(Servers::start, 3, 3, 300, 2_000, 200, false, false, false, OrderFile.sample());
         try (Chromium browser = Chromium.start(profile);
                 Page page = Page.open("127.0.0.1", 0, Demo.class, LiveState.SERIES);
                 Run run = Run.prepare(settings)) {
@@ -64,24 +65,39 @@ final class LivePageBrowserTest {
     private static void showsWhatMustNotBe(Chromium browser) throws IOException {
         try (Page page = Page.open("127.0.0.1", 0, Demo.class, LiveState.SERIES)) {
             String account = "<img src=x>";
-            Stretch one = new Stretch(account, 1, 1, 1.0, 1.2, "released");
-            Stretch two = new Stretch(account, 2, 1, 1.1, 1.3, "lost");
-            Stretch three = new Stretch(account, 1, 2, 1.3, 1.4, "released");
+            Stretch one = new Stretch(account, 1, 1, 1.0, 1.2, "released", null);
+            Stretch two = new Stretch(account, 2, 1, 1.1, 1.3, "lost", null);
+            Stretch three = new Stretch(account, 1, 2, 1.3, 1.4, "released", null);
             page.publish(state(account, one, two, three));
             browser.open(page.url());
             browser.click("#strip-table summary");
             browser.awaitTruth("document.getElementById('overlaps').textContent === '1 overlapping holds'");
             browser.awaitTruth("[...document.querySelectorAll('#strip-table td')].map(cell => cell.textContent).join()"
-                    + " === '<img src=x>,3,25 %,200.0,1,1,–'");
+                    + " === '<img src=x>,3,25 %,200.0,1,1,worker 1, thread 1'");
             assertThat(browser.run("return document.querySelectorAll('main img').length"))
                     .isEqualTo(0L);
+        }
+    }
+
+    private static void showsAPausedHolderOnAPhone(Chromium browser) throws IOException {
+        try (Page page = Page.open("127.0.0.1", 0, Demo.class, LiveState.SERIES)) {
+            String account = "customer-account-0000004711";
+            Stretch paused = new Stretch(account, 1, 1, 0.1, 1.3, "lost", 1.0);
+            page.publish(state(account, paused, new Stretch(account, 2, 1, 1.1, 1.2, "released", null)));
+            browser.open(page.url());
+            browser.awaitTruth(
+                    "document.getElementById('overlaps').textContent.startsWith('no overlap, apart from 1 ')");
+            browser.awaitTruth("document.querySelector('#semaphore .chips').textContent === '1·2free←2·1'");
+            browser.assertFits(360);
+            browser.awaitTruth(
+                    "[...document.querySelectorAll('td.lock')].map(name => name.scrollWidth <= name.clientWidth).join() === 'true'");
         }
     }
 
     private static LiveState state(String account, Stretch... holds) {
         LiveState.Arrivals arrivals = new LiveState.Arrivals(1, 0, 0, 0);
         LiveState.Totals totals = new LiveState.Totals(0, 0, 0, 0, 0, 0, arrivals, new LiveState.Waits(0, 0, 0, 0));
-        LiveState.Thread thread = new LiveState.Thread(1, "idle", null, null, 0, 0);
+        LiveState.Thread thread = new LiveState.Thread(1, "holding", account, "460356931375128576", 1.4, 3);
         return new LiveState(
                 "running",
                 1.4,
@@ -93,6 +109,8 @@ final class LivePageBrowserTest {
                 List.of(account),
                 List.of(holds),
                 List.of(),
+                new LiveState.Semaphore(
+                        "payments", 2, 7, List.of(new LiveState.Caller(1, 2)), List.of(new LiveState.Caller(2, 1))),
                 List.of());
     }
 
@@ -109,6 +127,7 @@ final class LivePageBrowserTest {
         }
         assertThat(browser.text("main")).doesNotContain("NaN", "undefined", "null");
         assertThat(browser.text("#overlaps")).isEqualTo("no overlap");
+        browser.awaitTruth("document.querySelector('#semaphore .holder') !== null");
     }
 
     private static void buttonsAskFirst(Chromium browser) {
@@ -172,7 +191,8 @@ final class LivePageBrowserTest {
 
     private static void showsTheVerdict(Chromium browser) {
         browser.awaitTruth("document.querySelector('#verdict.passed') !== null");
-        assertThat(browser.text("#checks")).contains("ledger exact", "no overlap", "manual faults");
+        assertThat(browser.text("#checks"))
+                .contains("ledger exact", "no overlap", "semaphore limit kept", "manual faults");
         assertThat(browser.text("#phase")).contains("all checks passed");
         browser.assertLegible();
     }

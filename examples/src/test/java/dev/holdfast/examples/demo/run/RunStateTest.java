@@ -1,12 +1,16 @@
 package dev.holdfast.examples.demo.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.holdfast.examples.demo.ledger.Ledger.Hold;
 import dev.holdfast.examples.demo.worker.FromWorker.Holding;
 import dev.holdfast.examples.demo.worker.FromWorker.Leaving;
 import dev.holdfast.examples.demo.worker.FromWorker.Lost;
 import dev.holdfast.examples.demo.worker.FromWorker.Outcome;
+import dev.holdfast.examples.demo.worker.FromWorker.PermitAcquired;
+import dev.holdfast.examples.demo.worker.FromWorker.PermitReleased;
+import dev.holdfast.examples.demo.worker.FromWorker.PermitRequested;
 import dev.holdfast.examples.demo.worker.FromWorker.Result;
 import dev.holdfast.examples.demo.worker.FromWorker.Waiting;
 import dev.holdfast.lock.spi.TimeSource;
@@ -45,7 +49,7 @@ final class RunStateTest {
     void finishedHoldsAreAudited() {
         runState.received(1, holding(2, "A", 7));
         runState.received(1, leaving(2, Outcome.ACCEPTED, 300, true));
-        assertThat(audited).containsExactly(new Hold("O-7", "A", 7, 1, 2, 100, 300));
+        assertThat(audited).containsExactly(new Hold("O-7", "A", 7, 1, 2, 100, 300, 300, false));
         LiveState.Totals result = state().totals();
         assertThat(result.operations()).isEqualTo(1);
         assertThat(result.arrivals().local()).isEqualTo(1);
@@ -76,12 +80,41 @@ final class RunStateTest {
     }
 
     @Test
-    void lostHoldIsAuditedUntilItsDeadlineOnly() {
+    void lostHoldIsAuditedUntilItsRelease() {
         runState.received(1, holding(2, "A", 7));
         runState.received(1, leaving(2, Outcome.REFUSED, 5_000, false));
-        assertThat(audited).containsExactly(new Hold("O-7", "A", 7, 1, 2, 100, 1_000));
+        assertThat(audited).containsExactly(new Hold("O-7", "A", 7, 1, 2, 100, 5_000, 1_000, false));
         assertThat(state().totals().refused()).isEqualTo(1);
         assertThat(state().events()).extracting(LiveState.Event::kind).containsExactly("refused");
+    }
+
+    @Test
+    void aPauseMarksOnlyTheHoldsThatItsWorkerHadRequested() {
+        runState.received(1, holding(1, "A", 7));
+        runState.received(2, holding(1, "B", 7));
+        runState.mark(1, "paused", "pause", "paused", null);
+        runState.mark(1, "running", "resume", "resumed", null);
+        long later = TimeSource.system().nanos() + 1;
+        runState.received(1, leaving(1, Outcome.REFUSED, later, false));
+        runState.received(2, leaving(1, Outcome.REFUSED, later, false));
+        runState.received(1, new Holding(1, "O-8", "A", 8, later, later + 1, 0, "FRESH"));
+        runState.received(1, leaving(1, Outcome.REFUSED, later + 2, false));
+        assertThat(audited).extracting(Hold::paused).containsExactly(true, false, false);
+    }
+
+    @Test
+    void permitsAreShownAndRecordedUntilTheirRelease() {
+        runState.received(1, new PermitRequested(1));
+        runState.received(2, new PermitRequested(2));
+        runState.received(1, new PermitAcquired(1, 50, 100, 1_000));
+        assertThat(state().semaphore().holders()).containsExactly(new LiveState.Caller(1, 1));
+        assertThat(state().semaphore().waiters()).containsExactly(new LiveState.Caller(2, 2));
+
+        runState.received(1, new PermitReleased(1, 5_000, false));
+        runState.ended(2);
+        assertThat(state().semaphore()).isEqualTo(new LiveState.Semaphore("payments", 2, 1, List.of(), List.of()));
+        assertThat(runState.gatewayCalls())
+                .containsExactly(new Hold("", "payments", 0, 1, 1, 100, 5_000, 1_000, false));
     }
 
     @Test
@@ -90,7 +123,9 @@ final class RunStateTest {
         runState.received(1, new Waiting(2, "O-9", "B", 50));
         runState.mark(1, "killed", "kill", "killed", null);
         runState.ended(1);
-        assertThat(runState.interrupted()).containsExactly(new Hold("O-7", "A", 7, 1, 1, 100, 1_000));
+        assertThat(runState.interrupted())
+                .extracting(Hold::order, Hold::expired)
+                .containsExactly(tuple("O-7", 1_000L));
         assertThat(audited).isEqualTo(runState.interrupted());
         assertThat(state().workers().get(0).state()).isEqualTo("killed");
         assertThat(state().workers().get(0).threads())

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(90)
 final class RunTest {
 
-    private static final long LEASE_MILLIS = 1_000;
+    private static final long LEASE_MILLIS = 2_000;
 
     /** So little that the first few orders buy all of it, however slow the machine is. */
     private static final long STOCK = 2;
@@ -60,7 +60,13 @@ final class RunTest {
         assertThat(result.passed()).isTrue();
         assertThat(result.verdict())
                 .extracting(Finding::name)
-                .contains("ledger exact", "counters match ledger", "fencing tokens increase", "no overlap");
+                .contains(
+                        "ledger exact",
+                        "counters match ledger",
+                        "fencing tokens increase",
+                        "no overlap",
+                        "semaphore limit kept");
+        assertThat(result.semaphore().calls()).isPositive();
         assertThat(result.totals().accepted()).isPositive();
         assertThat(result.totals().rejected()).as("scarce stock").isPositive();
         assertThat(result.totals().duplicates()).isPositive();
@@ -122,6 +128,10 @@ final class RunTest {
         assertPassed(result);
         assertThat(result.totals().refused()).isPositive();
         assertThat(result.totals().losses()).isPositive();
+        assertThat(result.verdict())
+                .filteredOn(finding -> finding.name().equals("no overlap"))
+                .flatExtracting(Finding::details)
+                .anyMatch(detail -> detail.contains("was paused past its lease on A-"));
         assertThat(result.verdict())
                 .filteredOn(finding -> finding.name().equals("stale write rejected"))
                 .hasSize(1);

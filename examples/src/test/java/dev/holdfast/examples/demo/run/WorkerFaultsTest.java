@@ -45,7 +45,8 @@ final class WorkerFaultsTest {
     @Tag("demo")
     @Test
     void workersAreDisturbedByHandAndEverythingIsStillExact() throws Exception {
-        Settings settings = new Settings(Servers::start, 3, 3, 300, 500, 200, false, false, false, OrderFile.sample());
+        Settings settings =
+                new Settings(Servers::start, 3, 3, 300, 1_500, 200, false, false, false, OrderFile.sample());
         try (Run run = Run.prepare(settings)) {
             Page.Buttons manualFaults = run.buttons();
             assertThat(manualFaults.press("1/kill").done())

@@ -43,7 +43,12 @@ final class HoldCheckTest {
     }
 
     private static Hold hold(String account, long token, long entered, long exited) {
-        return new Hold("O-1", account, token, 1, 1, entered, exited);
+        return new Hold("O-1", account, token, 1, 1, entered, exited, exited, false);
+    }
+
+    /** A hold of worker 2 whose lease expired before its release. */
+    private static Hold lost(long token, long entered, long expired, long exited, boolean paused) {
+        return new Hold("O-1", "A", token, 2, 1, entered, exited, expired, paused);
     }
 
     private void write(String order, String account, long token) throws SQLException {
@@ -105,6 +110,61 @@ final class HoldCheckTest {
     }
 
     @Test
+    void overlapAfterTheLeaseExpiredWithoutAnInjectedPauseFails() throws Exception {
+        Finding finding = check(lost(1, 0, 10_000, 50_000, false), hold("A", 2, 20_000, 30_000))
+                .overlaps();
+        assertThat(finding.passed()).isFalse();
+        assertThat(finding.details())
+                .containsExactly("worker 1 thread 1 entered A 30 us before worker 2 thread 1 left"
+                        + ": a lease expired without an injected pause; is the machine overloaded?");
+    }
+
+    @Test
+    void overlapsWithAHolderPausedPastItsLeaseAreNamed() throws Exception {
+        Finding finding = check(
+                        lost(1, 0, 10_000, 50_000, true), hold("A", 2, 20_000, 30_000), hold("A", 3, 35_000, 60_000))
+                .overlaps();
+        assertThat(finding.passed()).isTrue();
+        assertThat(finding.text()).endsWith("2 overlaps explained by an injected pause");
+        assertThat(finding.details()).containsExactly("worker 2 thread 1 was paused past its lease on A: 2 overlaps");
+    }
+
+    @Test
+    void aPauseExplainsNoOverlapBeforeTheLeaseExpired() throws Exception {
+        assertThat(check(lost(1, 0, 10_000, 50_000, true), hold("A", 2, 9_000, 30_000))
+                        .overlaps()
+                        .passed())
+                .isFalse();
+    }
+
+    @Test
+    void aPauseExplainsNoOverlapOfTwoOthers() throws Exception {
+        assertThat(check(lost(1, 0, 10_000, 50_000, true), hold("A", 2, 20_000, 30_000), hold("A", 3, 25_000, 35_000))
+                        .overlaps()
+                        .passed())
+                .isFalse();
+    }
+
+    @Test
+    void aSemaphoreAdmitsItsPermitsAndOneMoreForEachPausedHolder() {
+        Hold one = hold("A", 0, 20_000, 40_000);
+        Hold two = hold("A", 0, 25_000, 40_000);
+        assertThat(OverlapCheck.ofSemaphore(2, List.of(two, one, hold("A", 0, 40_000, 41_000)), Lapse.NONE))
+                .isEqualTo(new Finding(
+                        "semaphore limit kept", true, "3 gateway calls with 2 permits, at most 2 at a time"));
+        assertThat(withinTwoPermits(one, two, hold("A", 0, 30_000, 31_000))).isFalse();
+        assertThat(withinTwoPermits(one, two, lost(0, 0, 10_000, 50_000, false)))
+                .isFalse();
+        assertThat(withinTwoPermits(one, two, lost(0, 0, 10_000, 50_000, true))).isTrue();
+        assertThat(withinTwoPermits(one, two, lost(0, 0, 10_000, 50_000, true), hold("A", 0, 30_000, 31_000)))
+                .isFalse();
+    }
+
+    private static boolean withinTwoPermits(Hold... holds) {
+        return OverlapCheck.ofSemaphore(2, List.of(holds), Lapse.NONE).passed();
+    }
+
+    @Test
     void equalTokenFails() throws Exception {
         assertThat(check(hold("A", 7, 0, 1), hold("A", 7, 2, 3)).tokens().passed())
                 .isFalse();
@@ -120,7 +180,8 @@ final class HoldCheckTest {
 
     @Test
     void leaseThatWasOverBeforeItsHolderLookedHasNoOrder() throws Exception {
-        HoldCheck check = check(hold("A", 8, 0, 50_000), hold("A", 7, 10_000, 10_000), hold("A", 9, 60_000, 70_000));
+        HoldCheck check =
+                check(hold("A", 8, 0, 50_000), lost(7, 10_000, 10_000, 12_000, true), hold("A", 9, 60_000, 70_000));
         assertThat(check.tokens())
                 .isEqualTo(
                         new Finding("fencing tokens increase", true, "3 acquisitions of 1 lock, 1 expired before use"));

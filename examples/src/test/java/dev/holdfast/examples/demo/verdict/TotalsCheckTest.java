@@ -135,7 +135,7 @@ final class TotalsCheckTest {
         TotalsCheck check = new TotalsCheck(List.of("pen"), 10);
         check.entry(entry);
         check.entry(new Entry(new Order("O-2", "A", "pen", 9, 150), false, 2, 1, 1));
-        check.interrupted(new Hold("O-1", "A", token, 3, 1, 0, 0), entry);
+        check.interrupted(new Hold("O-1", "A", token, 3, 1, 0, 0, 0, false), entry);
         return check.finding(observed);
     }
 
