@@ -28,6 +28,7 @@ final class NodeKill {
     private final String locks;
     private final String busiest;
     private volatile Lapse lapse = Lapse.NONE;
+    private volatile Lapse outage = Lapse.NONE;
 
     /**
      * @param locks the prefix of the lock names of all accounts
@@ -52,6 +53,7 @@ final class NodeKill {
         long over = time.nanos();
         // The primary goes on granting until the signal arrives, and those grants are the likeliest to be lost.
         lapse = Lapse.before(begun + SOONEST);
+        outage = new Lapse(begun, over);
         String text = "failover: the replica on port %d replaced the primary on port %d";
         runState.note("resume", text.formatted(promoted, killed.port()));
         try {
@@ -74,6 +76,11 @@ final class NodeKill {
     /** The time in which replicas may have missed acknowledged writes. */
     Lapse lapse() {
         return lapse;
+    }
+
+    /** From the kill to the end of the failover. Renewals can fail meanwhile, in a cluster on every shard. */
+    Lapse outage() {
+        return outage;
     }
 
     private static String millis(long nanos) {

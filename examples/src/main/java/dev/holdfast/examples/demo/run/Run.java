@@ -179,13 +179,13 @@ public final class Run implements AutoCloseable {
         stock.finish();
         ledger.finishAudit();
         Lapse lapse = nodeKill.lapse();
-        HoldCheck holds = new HoldCheck(ledger, lapse);
+        HoldCheck holds = new HoldCheck(ledger, lapse, nodeKill.outage());
         List<Finding> findings = new ArrayList<>(List.of(
                 LedgerCheck.finding(ledger, dealer.distinctDealt()),
                 totals(lapse),
                 holds.tokens(),
                 holds.overlaps(),
-                OverlapCheck.ofSemaphore(Gateway.PERMITS, runState.gatewayCalls(), lapse),
+                OverlapCheck.ofSemaphore(Gateway.PERMITS, runState.gatewayCalls(), lapse, nodeKill.outage()),
                 processed));
         findings.addAll(faults);
         workerFaults.byHand().ifPresent(findings::add);

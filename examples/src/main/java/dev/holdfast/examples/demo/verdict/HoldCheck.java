@@ -53,12 +53,17 @@ public final class HoldCheck {
     private final Ledger ledger;
     private final Sql sql;
     private final Lapse lapse;
+    private final Lapse outage;
 
-    /** @param lapse the time in which grants may have been lost */
-    public HoldCheck(Ledger ledger, Lapse lapse) {
+    /**
+     * @param lapse the time in which grants may have been lost
+     * @param outage the time in which renewals may have failed
+     */
+    public HoldCheck(Ledger ledger, Lapse lapse, Lapse outage) {
         this.ledger = ledger;
         this.sql = ledger.sql();
         this.lapse = lapse;
+        this.outage = outage;
     }
 
     private String seen() throws SQLException {
@@ -75,7 +80,7 @@ public final class HoldCheck {
     }
 
     public Finding overlaps() throws SQLException {
-        OverlapCheck check = new OverlapCheck(1, lapse);
+        OverlapCheck check = new OverlapCheck(1, lapse, outage);
         ledger.eachHold(check::add);
         String gap = sql.find(CLOSEST)
                 .map(closest -> ", smallest gap " + ((Number) closest).longValue() / 1_000 + " us")

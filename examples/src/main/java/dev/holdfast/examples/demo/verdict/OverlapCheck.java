@@ -16,12 +16,13 @@ import java.util.Map;
  * acquire()} to the release, whatever happened to its lease.
  *
  * <p>Two injected faults explain an extra holder, and are the reason for fencing: a pause that outlasted the holder's
- * lease, and a failover that may have lost its grant. Such overlaps are named. Any other overlap is a fault.
+ * lease, and a failover that lost its grant or outlasted its lease. Such overlaps are reported. Any other is a fault.
  */
 public final class OverlapCheck {
 
     private final int limit;
     private final Lapse lapse;
+    private final Lapse outage;
     private final Faults faults = new Faults();
     private final List<Hold> holders = new ArrayList<>();
     private final Map<Hold, Long> paused = new LinkedHashMap<>();
@@ -29,15 +30,19 @@ public final class OverlapCheck {
     private long byFailover;
     private int most;
 
-    /** @param lapse the time in which grants may have been lost */
-    OverlapCheck(int limit, Lapse lapse) {
+    /**
+     * @param lapse the time in which grants may have been lost
+     * @param outage the time in which renewals may have failed
+     */
+    OverlapCheck(int limit, Lapse lapse, Lapse outage) {
         this.limit = limit;
         this.lapse = lapse;
+        this.outage = outage;
     }
 
     /** The check of one semaphore, whose holds come in any order. */
-    public static Finding ofSemaphore(int permits, List<Hold> holds, Lapse lapse) {
-        OverlapCheck check = new OverlapCheck(permits, lapse);
+    public static Finding ofSemaphore(int permits, List<Hold> holds, Lapse lapse, Lapse outage) {
+        OverlapCheck check = new OverlapCheck(permits, lapse, outage);
         holds.stream().sorted(Comparator.comparingLong(Hold::entered)).forEach(check::add);
         String text = Text.count(holds.size(), "gateway call") + " with " + Text.count(permits, "permit");
         return check.finding("semaphore limit kept", text + ", at most " + check.most + " at a time");
@@ -56,7 +61,9 @@ public final class OverlapCheck {
         List<Hold> others = holders.stream()
                 .filter(one -> !one.isPausedPastLease(now) && !one.equals(hold))
                 .toList();
-        List<Hold> granted = others.stream().filter(one -> !lapse.meets(one)).toList();
+        List<Hold> granted = others.stream()
+                .filter(one -> !lapse.meets(one) && !(outage.meets(one) && one.expired() <= now))
+                .toList();
         if (hold.isPausedPastLease(now) || others.size() < limit) {
             byPause++;
             stale.forEach(one -> paused.merge(one, 1L, Long::sum));
@@ -76,7 +83,7 @@ public final class OverlapCheck {
                 who(hold) + " was paused past its lease on " + hold.account() + ": " + Text.count(count, "overlap")));
         String text = seen;
         if (byPause > 0) text += "; " + Text.count(byPause, "overlap") + " explained by an injected pause";
-        if (!lapse.equals(Lapse.NONE)) text += "; " + byFailover + " overlapping a grant lost in the failover";
+        if (!lapse.equals(Lapse.NONE)) text += "; " + byFailover + " explained by the failover";
         return faults.finding(name, text);
     }
 

@@ -39,7 +39,7 @@ final class HoldCheckTest {
     private HoldCheck check(Lapse lapse, Hold... holds) throws Exception {
         List.of(holds).forEach(ledger::audit);
         ledger.finishAudit();
-        return new HoldCheck(ledger, lapse);
+        return new HoldCheck(ledger, lapse, Lapse.NONE);
     }
 
     private static Hold hold(String account, long token, long entered, long exited) {
@@ -97,7 +97,7 @@ final class HoldCheckTest {
                         hold("A", 3, 20_000, 30_000))
                 .overlaps();
         assertThat(finding.passed()).isTrue();
-        assertThat(finding.text()).contains("1 overlapping a grant lost in the failover");
+        assertThat(finding.text()).contains("1 explained by the failover");
     }
 
     @Test
@@ -149,7 +149,7 @@ final class HoldCheckTest {
     void aSemaphoreAdmitsItsPermitsAndOneMoreForEachPausedHolder() {
         Hold one = hold("A", 0, 20_000, 40_000);
         Hold two = hold("A", 0, 25_000, 40_000);
-        assertThat(OverlapCheck.ofSemaphore(2, List.of(two, one, hold("A", 0, 40_000, 41_000)), Lapse.NONE))
+        assertThat(OverlapCheck.ofSemaphore(2, List.of(two, one, hold("A", 0, 40_000, 41_000)), Lapse.NONE, Lapse.NONE))
                 .isEqualTo(new Finding(
                         "semaphore limit kept", true, "3 gateway calls with 2 permits, at most 2 at a time"));
         assertThat(withinTwoPermits(one, two, hold("A", 0, 30_000, 31_000))).isFalse();
@@ -160,8 +160,24 @@ final class HoldCheckTest {
                 .isFalse();
     }
 
+    @Test
+    void anOutageExplainsAnOverlapOnlyAfterItHasCostTheLease() {
+        Lapse outage = new Lapse(5_000, 15_000);
+        assertThat(passesBeside(outage, lost(1, 6_000, 10_000, 50_000, false), hold("A", 2, 20_000, 30_000)))
+                .isTrue();
+        assertThat(passesBeside(outage, lost(1, 6_000, 25_000, 50_000, false), hold("A", 2, 20_000, 30_000)))
+                .isFalse();
+        assertThat(passesBeside(outage, lost(1, 16_000, 18_000, 50_000, false), hold("A", 2, 20_000, 30_000)))
+                .isFalse();
+    }
+
+    private static boolean passesBeside(Lapse outage, Hold... holds) {
+        return OverlapCheck.ofSemaphore(1, List.of(holds), Lapse.NONE, outage).passed();
+    }
+
     private static boolean withinTwoPermits(Hold... holds) {
-        return OverlapCheck.ofSemaphore(2, List.of(holds), Lapse.NONE).passed();
+        return OverlapCheck.ofSemaphore(2, List.of(holds), Lapse.NONE, Lapse.NONE)
+                .passed();
     }
 
     @Test
