@@ -211,6 +211,7 @@ final class LivePageBrowserTest {
             browser.scheme("light");
             browser.open(page.url());
             CompletableFuture<LiveState> running = CompletableFuture.supplyAsync(() -> execute(run, page));
+            browser.awaitTruth("document.querySelector('#phase.running') !== null");
             browser.awaitTruth("document.getElementById('events').textContent.includes('killed')");
             browser.run("document.getElementById('window').value = '10';"
                     + "document.getElementById('window').dispatchEvent(new Event('change'))");
