@@ -4,6 +4,7 @@ import dev.holdfast.bench.Session.Selection;
 import dev.holdfast.bench.report.Figures;
 import dev.holdfast.bench.report.Overview;
 import dev.holdfast.bench.report.Pages;
+import dev.holdfast.bench.subject.Subject;
 import dev.holdfast.bench.trial.Fleet;
 import dev.holdfast.bench.trial.Growth;
 import dev.holdfast.bench.trial.RoundPlan;
@@ -44,7 +45,7 @@ import picocli.CommandLine.Spec;
             "The libraries take turns on one Redis, in several rounds. Ratios are computed per round, and carry over to other "
                     + "machines better than absolute figures. Keep the machine otherwise idle.",
             "",
-            "Without options, it measures everything on docs/performance.md in about half an hour, and rewrites that page. "
+            "Without options, it measures everything on docs/performance.md in about 23 minutes, and rewrites that page. "
                     + "The full report is saved under target/bench after every step.",
             "",
             "The fleet benchmarks start their own servers, and need a limit of 15 000 open files (ulimit -Hn).",
@@ -62,6 +63,7 @@ import picocli.CommandLine.Spec;
             "  ./demo bench --quick",
             "  ./demo bench --only fleet",
             "  ./demo bench --quick --only one-lock --only jvms-1-0ms",
+            "  ./demo bench --only 'uncontended-1$' --library holdfast,redisson",
             "  ./demo bench --render target/bench/performance/figures.json",
             "  java -cp tools/benchmarks/target/holdfast-bench.jar org.openjdk.jmh.Main -h"
         })
@@ -81,8 +83,17 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--only",
             paramLabel = "NAME",
-            description = "run only the benchmarks whose name starts with NAME; repeatable (see --list)")
+            description =
+                    "run only the benchmarks whose name starts with NAME, or equals it if $ follows; repeatable (see --list)")
     List<String> only = new ArrayList<>();
+
+    @Option(
+            names = "--library",
+            split = ",",
+            paramLabel = "NAME",
+            description =
+                    "with --only: measure only these libraries, except in fleets and growth curves: ${COMPLETION-CANDIDATES}")
+    List<Subject> libraries = new ArrayList<>();
 
     @Option(names = "--list", description = "list the benchmarks and exit")
     boolean list;
@@ -102,10 +113,7 @@ public final class Bench implements Callable<Integer> {
                     "latency to add per round trip, in ms (default: 0,0.5; 0 with --only or --quick; 0,0.5,2 with --all)")
     List<Double> delays = new ArrayList<>();
 
-    @Option(
-            names = "--rounds",
-            paramLabel = "N",
-            description = "measured rounds, 1 to 100 (default: 5; 3 with --quick)")
+    @Option(names = "--rounds", paramLabel = "N", description = "measured rounds, 1 to 100 (default: 3)")
     @Nullable
     Integer rounds;
 
@@ -162,6 +170,7 @@ public final class Bench implements Callable<Integer> {
 
     static CommandLine commandLine() {
         return new CommandLine(new Bench())
+                .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler((bad, args) -> refuse(bad.getCommandLine(), bad))
                 .setExecutionExceptionHandler((failure, failed, parsed) -> {
                     if (failure instanceof RedisConnectionException || failure instanceof UncheckedIOException) {
@@ -191,7 +200,7 @@ public final class Bench implements Callable<Integer> {
         }
         RoundPlan plan = new RoundPlan(
                 1,
-                number("--rounds", rounds, quick ? 3 : 5, 1, 100),
+                number("--rounds", rounds, 3, 1, 100),
                 Duration.ofMillis(number("--millis", millis, quick ? 400 : 1_000, 10, 600_000)));
         boolean longer = plan.rounds() > 5 || plan.time().toMillis() > 1_000;
         int limit = number("--minutes", minutes, isOverview() && !longer ? 40 : 600, 1, 600);
@@ -297,12 +306,20 @@ public final class Bench implements Callable<Integer> {
         }
         works.removeIf(work -> !isChosen(work.id()));
         if (isOverview()) works.replaceAll(Work::overviewContenders);
-        else if (quick) works.replaceAll(Work::mainContenders);
+        else if (quick && libraries.isEmpty()) works.replaceAll(Work::mainContenders);
+        if (libraries.isEmpty()) return works;
+        if (only.isEmpty()) throw bad("--library needs --only");
+        works.replaceAll(work -> work.keeping(contender -> libraries.contains(contender.subject())));
+        for (Work work : works) {
+            if (work.contenders().isEmpty()) throw bad("none of these libraries takes part in " + work.id());
+        }
         return works;
     }
 
     private boolean isChosen(String id) {
-        return only.isEmpty() ? all || Overview.includes(id) : only.stream().anyMatch(id::startsWith);
+        if (only.isEmpty()) return all || Overview.includes(id);
+        String whole = id.replaceFirst("[+].*", "") + "$";
+        return only.stream().anyMatch(name -> id.startsWith(name) || whole.equals(name));
     }
 
     private static Stream<String> names() {

@@ -11,6 +11,7 @@ import dev.holdfast.bench.report.Sample;
 import dev.holdfast.bench.subject.Action;
 import dev.holdfast.bench.trial.Fleet;
 import dev.holdfast.bench.trial.Growth;
+import dev.holdfast.bench.trial.JvmPool;
 import dev.holdfast.bench.trial.Meter;
 import dev.holdfast.bench.trial.Profile;
 import dev.holdfast.bench.trial.RoundPlan;
@@ -30,6 +31,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -65,6 +67,7 @@ final class Session implements AutoCloseable {
     private final String uri;
     private final Meter meter;
     private final List<DelayProxy> proxies = new ArrayList<>();
+    private final JvmPool jvms = new JvmPool();
 
     /** The address of the server, by the latency that is added to it in milliseconds. */
     private final Map<Double, String> routes = new HashMap<>();
@@ -133,7 +136,10 @@ final class Session implements AutoCloseable {
 
     private List<Step> steps(Selection selection) {
         List<Step> steps = new ArrayList<>();
-        for (Work work : selection.works()) {
+        // The works in other JVMs follow each other, so that they share those JVMs.
+        List<Work> works = new ArrayList<>(selection.works());
+        works.sort(Comparator.comparing(work -> Work.needsJvmPool(work.id())));
+        for (Work work : works) {
             Work warm = steps.isEmpty() ? work.warmingLonger() : work;
             steps.add(new Step(work.id(), work.title(), warm.estimate(usual), () -> {
                 WorkFigures measured = measure(warm);
@@ -199,6 +205,7 @@ final class Session implements AutoCloseable {
 
     /** A step that fails, or for which no time is left, is noted, and the run goes on. */
     private void attempt(Step step) {
+        if (!Work.needsJvmPool(step.id())) jvms.close();
         String failure;
         if (elapsed().compareTo(limit) > 0) {
             failure = "skipped after " + limit.toMinutes() + " minutes";
@@ -212,12 +219,15 @@ final class Session implements AutoCloseable {
                 failure = other.toString();
             }
         }
+        // They may still run a task of the failed step.
+        jvms.close();
         print("not measured: " + failure);
         figures.failures().add(step.id() + ": " + failure);
     }
 
     private WorkFigures measure(Work work) throws Exception {
-        try (TrialContext context = new TrialContext(routes.computeIfAbsent(work.delay(), this::delayed), meter)) {
+        try (TrialContext context =
+                new TrialContext(routes.computeIfAbsent(work.delay(), this::delayed), meter, jvms)) {
             return measure(work, context);
         }
     }
@@ -237,7 +247,8 @@ final class Session implements AutoCloseable {
                 for (int i = 0; i < order.size(); i++) order.get(i).rounds().add(samples.get(i));
             Collections.rotate(order, 1);
         }
-        if (profiles != null && context.jvms().isEmpty()) for (Runner runner : runners) profile(work, runner, profiles);
+        if (profiles != null && !Work.needsJvmPool(work.id()))
+            for (Runner runner : runners) profile(work, runner, profiles);
         Map<String, List<Sample>> rounds = new LinkedHashMap<>();
         runners.forEach(runner -> rounds.put(runner.name(), runner.rounds()));
         return WorkFigures.of(work.id(), work.title(), rounds, work.expectations());
@@ -291,6 +302,7 @@ final class Session implements AutoCloseable {
 
     @Override
     public void close() {
+        jvms.close();
         proxies.forEach(DelayProxy::close);
         meter.close();
         if (own != null) own.close();

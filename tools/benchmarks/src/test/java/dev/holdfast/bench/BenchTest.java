@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -131,6 +132,21 @@ final class BenchTest {
         assertThat(out.toString()).containsPattern("plain lock / bare Lettuce, ops/s  [0-9]");
     }
 
+    @Tag("demo")
+    @Test
+    void oneWorkRunsWithTheChosenLibraries(@TempDir Path directory) throws Exception {
+        int code = run(
+                "--rounds=1",
+                "--millis=10",
+                "--only=uncontended-1$",
+                "--library=holdfast,spring_spin",
+                "--out=" + directory.resolve("r.md"));
+        assertThat(code).as(out.toString() + err).isZero();
+        assertThat(Figures.read(directory.resolve("r/figures.json")).works())
+                .singleElement()
+                .satisfies(work -> assertThat(work.contenders()).containsOnlyKeys("Holdfast", "Spring (default)"));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -161,6 +177,8 @@ final class BenchTest {
         assertThat(run("--quick", "--delay=-1")).isEqualTo(2);
         assertThat(run("--quick", "--rounds=0")).isEqualTo(2);
         assertThat(run("--quick", "--millis=1")).isEqualTo(2);
+        assertThat(run("--library=holdfast")).isEqualTo(2);
+        assertThat(run("--only=semaphore", "--library=shedlock")).isEqualTo(2);
     }
 
     @Test

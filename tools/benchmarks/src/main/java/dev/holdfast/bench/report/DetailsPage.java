@@ -18,8 +18,10 @@ record DetailsPage(Figures figures, Pages pages) {
 
                 All results of the run behind the [overview](%s), written by `./demo bench`. \
                 Each section names the command that repeats it.
-                Numbers are medians over all rounds. The libraries take turns within each round, \
-                and ratios are taken round by round, with the smallest
+                Numbers are medians over the rounds, and latency percentiles are those of all rounds together: a p99 needs \
+                1 000 samples, a p99.9 10 000.
+                The libraries take turns within each round, \
+                and ratios are taken round by round, with the smallest \
                 and the largest in brackets.
 
                 """.formatted(overview));

@@ -3,6 +3,7 @@ package dev.holdfast.bench.report;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonParseException;
+import dev.holdfast.bench.subject.Subject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +69,9 @@ public record Figures(
      */
     public static Figures read(Path file) throws IOException {
         try {
-            Figures figures = GSON.fromJson(Files.readString(file), Figures.class);
+            // Earlier builds stored Spring's default mode under another name.
+            String json = Files.readString(file).replace("Spring (spin)", Subject.SPRING_SPIN.title());
+            Figures figures = GSON.fromJson(json, Figures.class);
             if (figures != null && figures.facts != null && figures.works != null) return figures;
         } catch (JsonParseException other) {
             throw new IOException(file + " has no figures of a run: " + other.getMessage(), other);

@@ -1,9 +1,11 @@
 package dev.holdfast.bench.report;
 
 import static dev.holdfast.bench.subject.Subject.HOLDFAST;
+import static dev.holdfast.bench.subject.Subject.HOLDFAST_JEDIS;
 import static dev.holdfast.bench.subject.Subject.HOLDFAST_PLAIN;
 import static dev.holdfast.bench.subject.Subject.LETTUCE;
 import static dev.holdfast.bench.subject.Subject.REDISSON;
+import static dev.holdfast.bench.subject.Subject.REDISSON_FAIR;
 import static dev.holdfast.bench.subject.Subject.SHEDLOCK;
 import static dev.holdfast.bench.subject.Subject.SPRING;
 import static dev.holdfast.bench.subject.Subject.SPRING_SPIN;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,44 +27,65 @@ public final class Overview {
     /**
      * One row of a table.
      *
-     * @param work the id of the work that measures it
+     * @param work the id of the work that measures it; ends with "+" if latency is added
      * @param words what is measured, for readers who do not know the ids
+     * @param holdfast the contender in Holdfast's column
      */
-    private record Row(String work, String words, Metric metric) {
+    private record Row(String work, String words, Metric metric, Subject holdfast) {
+        Row(String work, String words, Metric metric) {
+            this(work, words, metric, HOLDFAST);
+        }
+
         Row(String work, String words) {
             this(work, words, Metric.THROUGHPUT);
+        }
+
+        boolean shows(String id) {
+            return work.equals(id.replaceFirst("[+].*", "+"));
+        }
+
+        Subject contender(Subject column) {
+            return column == HOLDFAST ? holdfast : column;
+        }
+
+        Sample result(WorkFigures figures, Subject column) {
+            return figures.contenders().getOrDefault(contender(column).title(), new Sample());
         }
     }
 
     /** In the order of their columns. */
     private static final List<Subject> LIBRARIES =
-            List.of(HOLDFAST, HOLDFAST_PLAIN, REDISSON, SPRING, SPRING_SPIN, SHEDLOCK, LETTUCE);
+            List.of(HOLDFAST, HOLDFAST_PLAIN, REDISSON, REDISSON_FAIR, SPRING_SPIN, SPRING, SHEDLOCK, LETTUCE);
 
     /** Those that Holdfast should not be behind. */
-    private static final List<Subject> PEERS = List.of(REDISSON, SPRING, SPRING_SPIN, SHEDLOCK);
+    private static final List<Subject> PEERS = List.of(REDISSON, REDISSON_FAIR, SPRING_SPIN, SPRING, SHEDLOCK);
 
     private static final List<Row> RATES = List.of(
             new Row("uncontended-1", "Lock and unlock, 1 thread"),
             new Row("uncontended-16", "Lock and unlock, 16 threads, separate locks"),
             new Row("one-lock-16", "One lock, 16 threads of one JVM"),
-            new Row("jvms-1-0ms", "One lock, 3 JVMs with 1 thread each"),
-            new Row("jvms-4-1ms", "One lock, 3 JVMs with 4 threads each, held for 1 ms"),
+            new Row("jvms-1-0ms", "One lock, 3 JVMs of 1 thread"),
+            new Row("jvms-4-1ms", "One lock, 3 JVMs of 4 threads, 1 ms holds"),
             new Row("try-other", "Try a lock that another client holds"),
             new Row("try-same", "Try a lock that the same client holds"),
             new Row("semaphore", "Semaphore with 4 permits, 16 threads"),
             new Row("read-write", "Read/write lock, 10 % writes, 16 threads"),
             new Row("increment-1", "Increment one counter, 1 thread"),
-            new Row("increment-64", "Increment one counter, 64 threads"));
-
-    /** The rows that are repeated with added latency. */
-    private static final List<String> DELAYED = List.of("uncontended-1", "uncontended-16", "one-lock-16", "try-other");
+            new Row("increment-64", "Increment one counter, 64 threads"),
+            new Row("uncontended-1+", "Lock and unlock, 1 thread"),
+            new Row("uncontended-16+", "Lock and unlock, 16 threads, separate locks"),
+            new Row("jvms-1-0ms+", "One lock, 3 JVMs of 1 thread"));
 
     private static final List<Row> COSTS = List.of(
-            new Row("uncontended-16", "Client CPU per lock and unlock, 16 threads", Metric.CLIENT_CPU),
-            new Row("uncontended-16", "Server CPU per lock and unlock, 16 threads", Metric.SERVER_CPU),
+            new Row("jvms-1-0ms+", "Median hand-over between JVMs", Metric.HANDOVER),
+            new Row("paused-waiter", "Longest wait behind a waiter paused for 2 s", Metric.LONGEST_WAIT),
+            new Row("uncontended-16", "Client CPU per hold, 16 threads", Metric.CLIENT_CPU),
+            new Row("uncontended-16", "Server CPU per hold, 16 threads", Metric.SERVER_CPU),
+            new Row("jvms-1-0ms", "Server CPU per hold, one lock, 3 JVMs", Metric.SERVER_CPU),
             new Row("heap-held", "Heap per held lock", Metric.HEAP),
-            new Row("start-cold", "Cold start, from a new JVM to its first lock", Metric.READY),
-            new Row("start-warm", "Warm start, from connecting to the first lock", Metric.READY));
+            new Row("start-cold", "Cold start, new JVM to first lock", Metric.READY),
+            new Row("start-cold", "Cold start, Holdfast over Jedis", Metric.READY, HOLDFAST_JEDIS),
+            new Row("start-warm", "Warm start, connect to first lock", Metric.READY));
 
     private static final List<Map.Entry<String, Metric>> PLOTS = List.of(
             Map.entry("growth-own", Metric.THROUGHPUT),
@@ -89,20 +113,22 @@ public final class Overview {
 
     /** Whether the page shows results of this work, curve or fleet. */
     public static boolean includes(String id) {
-        if (id.contains("+")) return DELAYED.contains(id.replaceFirst("[+].*", ""));
-        return id.startsWith("fleet-")
+        return FleetTable.includes(id)
                 || PLOTS.stream().anyMatch(plot -> plot.getKey().equals(id))
-                || Stream.of(RATES, COSTS)
-                        .flatMap(List::stream)
-                        .anyMatch(row -> row.work().equals(id));
+                || rows(id).findAny().isPresent();
+    }
+
+    private static Stream<Row> rows(String work) {
+        return Stream.of(RATES, COSTS).flatMap(List::stream).filter(row -> row.shows(work));
     }
 
     /** Whether the page shows the results of this contender. */
     public static boolean includes(String work, String contender) {
         // Several JVMs need a long warm-up per library; Spring's spin lock stands for all clients that only retry.
         if (work.startsWith("jvms-") && contender.equals(LETTUCE.title())) return false;
-        return includes(work)
-                && LIBRARIES.stream().anyMatch(library -> library.title().equals(contender));
+        return rows(work)
+                .flatMap(row -> LIBRARIES.stream().map(row::contender))
+                .anyMatch(library -> library.title().equals(contender));
     }
 
     String text() {
@@ -125,17 +151,17 @@ public final class Overview {
 
                 ## Throughput and latency
 
-                Operations per second, with the p99 latency in ms in brackets. Spring is Spring Integration's \
-                `RedisLockRegistry` in its two modes.
-                Bare Lettuce is a baseline, not a peer: `SET NX PX`, compare-and-delete and `INCRBY`, with busy retries \
-                and no queue, fencing or renewal.
-                Holdfast batches Lettuce's socket writes; Spring, ShedLock and the baseline flush after each command.
-                Where the libraries are nearly equal (separate locks, another client's lock, increments by 1 thread), they alternate \
-                every 5 ms (50 ms
-                with 16 threads) in random order while throughput is measured.
+                Operations per second. In brackets is the p99 latency in ms over all rounds, if they have 1 000 samples. \
+                Redisson (fair) is `getFairLock`,
+                FIFO like Holdfast. Spring is Spring Integration's `RedisLockRegistry`, by default a spin lock. \
+                Bare Lettuce is a baseline, not a peer:
+                `SET NX PX`, compare-and-delete and `INCRBY`, with busy retries. Holdfast batches Lettuce's socket writes; \
+                Spring, ShedLock and the
+                baseline flush each command. Where results are close, the libraries alternate every 5 ms (50 ms with 16 threads) \
+                in random order.
 
-                """).append(table(rates()));
-        text.append("\n## CPU, memory and startup\n\n").append(table(COSTS));
+                """).append(table(RATES));
+        text.append("\n## Hand-over, CPU, memory and startup\n\n").append(table(COSTS));
         FleetTable fleets = new FleetTable(figures);
         text.append(fleets.text()).append(plots());
         if (!fleets.behind().isEmpty())
@@ -143,8 +169,11 @@ public final class Overview {
         if (!behind.isEmpty()) {
             text.append("\n## Where Holdfast is behind\n\n");
             behind.forEach(row -> text.append(item(row)));
-            text.append("\nDifferences below 5 % (p99: 25 %) are not listed."
-                    + " [What the guarantees cost](internals.md#what-the-guarantees-cost) explains the main ones.\n");
+            text.append("""
+
+                    Each line names the peer that is furthest ahead. Differences below 5 % (p99: 25 %) are not listed.
+                    [What the guarantees cost](internals.md#what-the-guarantees-cost) explains the main ones.
+                    """);
         }
         return text.toString();
     }
@@ -181,64 +210,64 @@ public final class Overview {
                 .collect(Collectors.joining("; "));
     }
 
-    /** All rows on localhost, then some with the first added latency of the run; the details have the others. */
-    private List<Row> rates() {
-        List<Row> rows = new ArrayList<>(RATES);
-        figures.works().stream()
-                .filter(work -> work.id().contains("+"))
-                .findFirst()
-                .map(work -> work.id().replaceFirst(".*[+]", "+"))
-                .ifPresent(added -> RATES.stream()
-                        .filter(row -> DELAYED.contains(row.work()))
-                        .forEach(row -> rows.add(new Row(row.work() + added, row.words() + ", " + added + " RTT"))));
-        return rows;
-    }
-
+    /** A row with added latency shows the first such latency of the run; the details have the others. */
     private Table table(List<Row> rows) {
         Table table = new Table("", LIBRARIES.stream().map(Subject::title));
         for (Row row : rows) {
-            figures.work(row.work()).ifPresent(work -> {
-                table.row(row.words(), LIBRARIES.stream().map(library -> cell(row, result(work, library))));
-                List<String> losses = new ArrayList<>();
-                for (Subject ours : List.of(HOLDFAST, HOLDFAST_PLAIN)) {
-                    String loss = losses(work, ours, row.metric());
-                    if (!loss.isEmpty()) losses.add(ours == HOLDFAST ? loss : "plain lock " + loss);
-                }
-                if (!losses.isEmpty()) behind.add(row.words() + ": " + String.join("; ", losses));
-            });
+            figures.works().stream()
+                    .filter(work -> row.shows(work.id()))
+                    .findFirst()
+                    .ifPresent(work -> {
+                        String words = row.words()
+                                + work.id().replaceFirst("[^+]*", "").replaceFirst(".+", ", $0 RTT");
+                        String unit = row.metric() == Metric.THROUGHPUT
+                                ? ""
+                                : " (" + row.metric().unit() + ")";
+                        table.row(
+                                words + unit, LIBRARIES.stream().map(library -> cell(row, row.result(work, library))));
+                        List<String> losses = new ArrayList<>();
+                        for (Subject ours : List.of(HOLDFAST, HOLDFAST_PLAIN)) {
+                            String loss = losses(row, work, ours);
+                            if (!loss.isEmpty()) losses.add(ours == HOLDFAST ? loss : "plain lock " + loss);
+                        }
+                        if (!losses.isEmpty()) behind.add(words + ": " + String.join("; ", losses));
+                    });
         }
         return table;
     }
 
     private static String cell(Row row, Sample result) {
         String text = result.text(row.metric());
-        if (text.isEmpty()) return "";
-        if (row.metric() != Metric.THROUGHPUT) return text + " " + row.metric().unit();
+        if (row.metric() != Metric.THROUGHPUT) return text;
         double p99 = result.get(Metric.P99);
         return Double.isNaN(p99) ? text : text + " (" + Numbers.brief(p99 / 1e3) + ")";
     }
 
-    private static Sample result(WorkFigures work, Subject library) {
-        return work.contenders().getOrDefault(library.title(), new Sample());
-    }
-
-    /** The peers that are ahead, and by how much; empty if there is none. What was not measured is NaN, and never ahead. */
-    private static String losses(WorkFigures work, Subject library, Metric metric) {
-        Sample ours = result(work, library);
-        List<String> losses = new ArrayList<>();
+    /**
+     * The peer that is furthest ahead, and of those that are not, the one with the best p99; empty if there is neither. What was
+     * not measured is NaN, and never ahead.
+     */
+    private static String losses(Row row, WorkFigures work, Subject library) {
+        boolean rate = row.metric() == Metric.THROUGHPUT;
+        Sample ours = row.result(work, library);
+        TreeMap<Double, String> ahead = new TreeMap<>();
+        TreeMap<Double, String> aheadInP99 = new TreeMap<>();
         for (Subject peer : PEERS) {
-            Sample theirs = result(work, peer);
-            double times = ours.get(metric) / theirs.get(metric);
+            Sample theirs = row.result(work, peer);
+            double times = ours.get(row.metric()) / theirs.get(row.metric());
             double p99 = ours.get(Metric.P99) / theirs.get(Metric.P99);
-            if (metric != Metric.THROUGHPUT) {
-                if (times >= NOTICEABLE) losses.add(percent(times - 1) + " more than " + peer.title());
+            if (!rate) {
+                if (times >= NOTICEABLE) ahead.put(times, percent(times - 1) + " more than " + peer.title());
             } else if (1 / times >= NOTICEABLE) {
-                losses.add(percent(1 - times) + " slower than " + peer.title());
+                ahead.put(1 / times, percent(1 - times) + " slower than " + peer.title());
             } else if (p99 >= NOTICEABLE_P99) {
-                losses.add("p99 " + percent(p99 - 1) + " above " + peer.title());
+                aheadInP99.put(p99, "p99 " + percent(p99 - 1) + " above " + peer.title());
             }
         }
-        return String.join(", ", losses);
+        return Stream.of(ahead, aheadInP99)
+                .filter(losses -> !losses.isEmpty())
+                .map(losses -> losses.lastEntry().getValue())
+                .collect(Collectors.joining(", "));
     }
 
     private static String percent(double fraction) {

@@ -13,15 +13,20 @@ import java.util.stream.IntStream;
 public record Ratio(Expectation expectation, double median, double min, double max) {
 
     static Ratio of(Expectation expectation, Map<String, List<Sample>> rounds) {
-        List<Sample> ours = rounds.getOrDefault(expectation.ours(), List.of());
+        List<Sample> ours = compared(expectation, rounds.getOrDefault(expectation.ours(), List.of()));
         String other = expectation.theirs();
-        List<Sample> theirs = other == null ? List.of() : rounds.getOrDefault(other, List.of());
+        List<Sample> theirs = other == null ? List.of() : compared(expectation, rounds.getOrDefault(other, List.of()));
         double[] sorted = IntStream.range(0, ours.size())
                 .mapToDouble(round -> ours.get(round).get(expectation.metric())
                         / (other == null ? 1 : theirs.get(round).get(expectation.metric())))
                 .sorted()
                 .toArray();
         return new Ratio(expectation, sorted[sorted.length / 2], sorted[0], sorted[sorted.length - 1]);
+    }
+
+    /** One round may have too few samples for a p99, so all rounds count as one. */
+    private static List<Sample> compared(Expectation expectation, List<Sample> rounds) {
+        return expectation.metric() == Metric.P99 ? List.of(Sample.median(rounds)) : rounds;
     }
 
     private boolean isMinimum() {

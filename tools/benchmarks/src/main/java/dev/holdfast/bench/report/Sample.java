@@ -9,18 +9,30 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 
-/**
- * The results of one contender: of one round, or the medians over several.
- *
- * @param calls how often the server executed each command for an operation, including those inside scripts
- */
-public record Sample(@SerializedName("medians") Map<Metric, Double> values, Map<String, Double> calls) {
+/** The results of one contender: of one round, or the medians over several. */
+public final class Sample {
 
     /** More digits would say nothing, and would make the stored file larger. */
     private static final MathContext DIGITS = new MathContext(5);
 
-    public Sample() {
-        this(new EnumMap<>(Metric.class), new TreeMap<>());
+    /** A p99 needs ten samples above it, and so does a p99.9. */
+    private static final int SAMPLES_FOR_P99 = 1_000;
+
+    @SerializedName("medians")
+    private final Map<Metric, Double> values = new EnumMap<>(Metric.class);
+
+    private final Map<String, Double> calls = new TreeMap<>();
+
+    /** In nanoseconds. Not stored in the file. */
+    private final transient Histogram latencies = new Histogram(2);
+
+    public Map<Metric, Double> values() {
+        return values;
+    }
+
+    /** How often the server executed each command for an operation, including those inside scripts. */
+    public Map<String, Double> calls() {
+        return calls;
     }
 
     public Sample with(Metric metric, double value) {
@@ -28,11 +40,18 @@ public record Sample(@SerializedName("medians") Map<Metric, Double> values, Map<
         return this;
     }
 
+    /** Adds latencies, and sets those percentiles for which there are enough samples by now. */
     public Sample withLatencies(Histogram nanos) {
-        if (nanos.getTotalCount() == 0) return this;
-        return with(Metric.P50, nanos.getValueAtPercentile(50) / 1e3)
-                .with(Metric.P99, nanos.getValueAtPercentile(99) / 1e3)
-                .with(Metric.P999, nanos.getValueAtPercentile(99.9) / 1e3);
+        latencies.add(nanos);
+        long samples = latencies.getTotalCount();
+        if (samples > 0) with(Metric.P50, micros(50));
+        if (samples >= SAMPLES_FOR_P99) with(Metric.P99, micros(99));
+        if (samples >= 10 * SAMPLES_FOR_P99) with(Metric.P999, micros(99.9));
+        return this;
+    }
+
+    private double micros(double percentile) {
+        return rounded(latencies.getValueAtPercentile(percentile) / 1e3);
     }
 
     /** The value; NaN if it was not measured. */
@@ -45,7 +64,7 @@ public record Sample(@SerializedName("medians") Map<Metric, Double> values, Map<
         return values.containsKey(metric) ? Numbers.brief(get(metric)) : "";
     }
 
-    /** The medians over several rounds, with the calls of the last one. */
+    /** The medians over several rounds, with the calls of the last one. Latency percentiles are those of all rounds together. */
     public static Sample median(List<Sample> rounds) {
         Sample median = new Sample();
         for (Metric metric : Metric.values()) {
@@ -56,6 +75,7 @@ public record Sample(@SerializedName("medians") Map<Metric, Double> values, Map<
                     .toArray();
             if (sorted.length > 0) median.with(metric, rounded(sorted[sorted.length / 2]));
         }
+        rounds.forEach(round -> median.withLatencies(round.latencies));
         rounds.get(rounds.size() - 1).calls.forEach((command, each) -> median.calls.put(command, rounded(each)));
         return median;
     }

@@ -52,7 +52,9 @@ public interface FleetClient {
         }
         EventLoopGroup eventLoop = new MultiThreadIoEventLoopGroup(2, NioIoHandler.newFactory());
         ExecutorService callbacks = Executors.newFixedThreadPool(2);
-        return () -> of(Redisson.create(config(uri).setEventLoopGroup(eventLoop).setExecutor(callbacks)));
+        return () -> of(
+                Redisson.create(config(uri).setEventLoopGroup(eventLoop).setExecutor(callbacks)),
+                subject == Subject.REDISSON_FAIR);
     }
 
     /**
@@ -102,7 +104,7 @@ public interface FleetClient {
         };
     }
 
-    private static FleetClient of(RedissonClient client) {
+    private static FleetClient of(RedissonClient client, boolean fair) {
         return new FleetClient() {
             /** Stands in for a thread id; the client's own id makes the owner unique. */
             private static final long OWNER = 1;
@@ -111,7 +113,7 @@ public interface FleetClient {
 
             @Override
             public CompletionStage<Hold> lock(String name) {
-                RLock lock = client.getLock(name);
+                RLock lock = fair ? client.getFairLock(name) : client.getLock(name);
                 return lock.lockAsync(OWNER).thenApply(held -> () -> lock.unlockAsync(OWNER));
             }
 

@@ -15,8 +15,12 @@ import org.redisson.api.RateType;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 
-/** Redisson with its defaults: leases of 30 s that its watchdog renews. */
-record RedissonLibrary(RedissonClient client) implements Library {
+/**
+ * Redisson with its defaults: leases of 30 s that its watchdog renews.
+ *
+ * @param fair whether its locks are FIFO
+ */
+record RedissonLibrary(RedissonClient client, boolean fair) implements Library {
 
     /** Asynchronous calls need the id of a thread. These are larger than those of real threads. */
     private static final AtomicLong OWNERS = new AtomicLong(1L << 32);
@@ -45,7 +49,7 @@ record RedissonLibrary(RedissonClient client) implements Library {
     @Override
     public Action open(Use use, String name) {
         return switch (use) {
-            case LOCK -> gate(client.getLock(name));
+            case LOCK -> gate(fair ? client.getFairLock(name) : client.getLock(name));
             case SEMAPHORE -> {
                 RPermitExpirableSemaphore semaphore = client.getPermitExpirableSemaphore(name);
                 semaphore.trySetPermits(Use.PERMITS);

@@ -12,9 +12,10 @@ public enum Subject {
     LETTUCE("bare Lettuce", uri -> new LettuceLibrary(uri)),
     /** Without any server. */
     JAVA("java.util.concurrent", uri -> SingleUse.java()),
-    REDISSON("Redisson", uri -> new RedissonLibrary(RedissonLibrary.client(uri))),
+    REDISSON("Redisson", uri -> new RedissonLibrary(RedissonLibrary.client(uri), false)),
     SPRING("Spring (pub/sub)", uri -> SpringLocks.spring(uri, RedisLockType.PUB_SUB_LOCK)),
-    SPRING_SPIN("Spring (spin)", uri -> SpringLocks.spring(uri, RedisLockType.SPIN_LOCK)),
+    /** The default mode of Spring Integration: a waiter retries every 100 ms. */
+    SPRING_SPIN("Spring (default)", uri -> SpringLocks.spring(uri, RedisLockType.SPIN_LOCK)),
     SHEDLOCK("ShedLock", uri -> SpringLocks.shedLock(uri)),
     HOLDFAST("Holdfast", uri -> HoldfastLibrary.overLettuce(uri)),
     HOLDFAST_REDISSON("Holdfast/Redisson", uri -> HoldfastLibrary.overRedisson(uri)),
@@ -30,7 +31,9 @@ public enum Subject {
     HOLDFAST_RETAINING("Holdfast, locks retained", uri -> HoldfastLibrary.retaining(uri)),
     HOLDFAST_PLAIN("Holdfast, plain lock", uri -> HoldfastLibrary.plain(uri)),
     /** Rate limiters only. */
-    BUCKET4J("Bucket4j", uri -> SingleUse.bucket4j(uri));
+    BUCKET4J("Bucket4j", uri -> SingleUse.bucket4j(uri)),
+    /** {@code getFairLock}, which is FIFO like Holdfast's lock. */
+    REDISSON_FAIR("Redisson (fair)", uri -> new RedissonLibrary(RedissonLibrary.client(uri), true));
 
     private final String title;
     private final Function<String, Library> connect;

@@ -7,11 +7,14 @@ import dev.holdfast.rig.ParentJvm;
 import dev.holdfast.rig.ScratchFolder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The main class of another JVM: {@code ChildMain SUBJECT URI NAME}. It connects, holds the lock of that name once, and says
- * {@link Ready}. Then it runs each {@link Task} that it is sent, and answers with the {@link Result}.
+ * {@link Ready}. Then it runs each {@link Task} that it is sent, and answers with the {@link Result}. {@link Connect} starts over
+ * with another address.
  */
 final class ChildMain {
 
@@ -20,8 +23,12 @@ final class ChildMain {
     /** The JVM has held its first lock, so long after it began. */
     record Ready(double micros) {}
 
+    sealed interface Request permits Connect, Contention, PingPong {}
+
+    record Connect(String uri, String name) implements Request {}
+
     /** What the JVM does with its client of the server at this address. */
-    sealed interface Task permits Contention, PingPong {
+    interface Task {
         List<TimedHold> run(Library library, String uri) throws Exception;
     }
 
@@ -41,12 +48,28 @@ final class ChildMain {
         double micros = (System.nanoTime() - begin) / 1e3;
         ParentJvm parent = ParentJvm.connect();
         parent.send(new Ready(micros));
+        serve(parent, Subject.valueOf(args[0]), args[1], library);
+    }
+
+    private static void serve(ParentJvm parent, Subject subject, String firstUri, Library first) throws Exception {
+        // Earlier clients stay open: closing one would run new branches, and discard compiled code.
+        Map<String, Library> clients = new HashMap<>(Map.of(firstUri, first));
+        String uri = firstUri;
+        Library library = first;
         while (true) {
-            Task task = parent.next(Task.class);
-            long cpu = Meter.cpuNanos();
-            long compiling = Meter.compilingMillis();
-            List<TimedHold> holds = task.run(library, args[1]);
-            parent.send(new Result(Meter.cpuNanos() - cpu, Meter.compilingMillis() - compiling, holds));
+            Request request = parent.next(Request.class);
+            if (request instanceof Connect connect) {
+                long begin = System.nanoTime();
+                uri = connect.uri();
+                library = clients.computeIfAbsent(uri, subject::open);
+                library.lock(connect.name()).run();
+                parent.send(new Ready((System.nanoTime() - begin) / 1e3));
+            } else if (request instanceof Task task) {
+                long cpu = Meter.cpuNanos();
+                long compiling = Meter.compilingMillis();
+                List<TimedHold> holds = task.run(library, uri);
+                parent.send(new Result(Meter.cpuNanos() - cpu, Meter.compilingMillis() - compiling, holds));
+            }
         }
     }
 }

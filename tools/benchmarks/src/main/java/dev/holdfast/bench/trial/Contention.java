@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
  * @param separate whether each thread has a lock of its own instead
  */
 record Contention(String name, int jvm, int threads, long heldMillis, long millis, boolean separate)
-        implements ChildMain.Task {
+        implements ChildMain.Request, ChildMain.Task {
 
     private static final long OVERSLEPT_NANOS = 150_000;
 

@@ -2,6 +2,7 @@ package dev.holdfast.bench.trial;
 
 import static dev.holdfast.bench.subject.Subject.HOLDFAST;
 import static dev.holdfast.bench.subject.Subject.REDISSON;
+import static dev.holdfast.bench.subject.Subject.REDISSON_FAIR;
 
 import dev.holdfast.bench.report.Figures.CurveFigures;
 import dev.holdfast.bench.report.Metric;
@@ -28,13 +29,15 @@ import java.util.function.Supplier;
  * can be counted at once. The load of servers without clients is subtracted.
  *
  * @param activities measured one after the other, with the same clients
- * @param heavy whether the libraries take turns, because both at once would saturate two cores
+ * @param turns the libraries that run at the same time; they take turns where all at once would saturate two cores
  */
-public record Fleet(String id, String title, Supplier<Deployment> servers, List<Activity> activities, boolean heavy) {
+public record Fleet(
+        String id, String title, Supplier<Deployment> servers, List<Activity> activities, List<List<Subject>> turns) {
 
     /** What all clients do. */
     public enum Activity {
         IDLE("idle clients", 0),
+        PACED("clients that take a lock of their own once a second", 0),
         WAITING("clients that wait for one lock", Integer.MAX_VALUE),
         LOCK("clients that hold one lock for 10 ms each", 10),
         SEMAPHORE("clients that hold one of 8 permits for 100 ms each", 100);
@@ -47,12 +50,21 @@ public record Fleet(String id, String title, Supplier<Deployment> servers, List<
             this.holdMillis = holdMillis;
         }
 
-        boolean isBusy() {
-            return this == LOCK || this == SEMAPHORE;
+        /** A thousand paced clients would measure the one event loop that they share. */
+        boolean involves(int clients) {
+            return this != PACED || clients <= 100;
+        }
+
+        /** By default 12 s, in which a client stops its heartbeat and a waiter slows down. A paced client is steady at once. */
+        Duration settling(Duration round) {
+            return round.multipliedBy(this == PACED ? 1 : 12);
+        }
+
+        /** By default 30 s for quiet clients, which is the longest period of either library's timers. */
+        Duration window(Duration round) {
+            return round.multipliedBy(this == IDLE || this == WAITING ? 30 : 8);
         }
     }
-
-    private static final List<Subject> LIBRARIES = List.of(HOLDFAST, REDISSON);
 
     /** The first compiler tier is enough to count commands. Connecting mostly waits, so several threads do it. */
     private static final List<String> JVM_OPTIONS = List.of(
@@ -65,13 +77,16 @@ public record Fleet(String id, String title, Supplier<Deployment> servers, List<
     private static final Duration SETUP = Duration.ofSeconds(20);
 
     public static List<Fleet> all() {
-        List<Activity> quiet = List.of(Activity.IDLE, Activity.WAITING);
+        List<Activity> light = List.of(Activity.IDLE, Activity.PACED, Activity.WAITING);
+        List<List<Subject>> together = List.of(List.of(HOLDFAST, REDISSON));
+        List<List<Subject>> inTurn = List.of(List.of(HOLDFAST), List.of(REDISSON));
+        List<List<Subject>> fifoFirst = List.of(List.of(HOLDFAST, REDISSON_FAIR), List.of(REDISSON));
         return List.of(
-                new Fleet("fleet-single", "One server", Deployment::single, quiet, false),
-                new Fleet("fleet-sentinel", "Sentinel", Deployment::sentinel, quiet, true),
-                new Fleet("fleet-cluster", "Cluster", Deployment::cluster, quiet, false),
-                new Fleet("fleet-single", "One server", Deployment::single, List.of(Activity.LOCK), true),
-                new Fleet("fleet-single", "One server", Deployment::single, List.of(Activity.SEMAPHORE), true));
+                new Fleet("fleet-single", "One server", Deployment::single, light, together),
+                new Fleet("fleet-sentinel", "Sentinel", Deployment::sentinel, light, inTurn),
+                new Fleet("fleet-cluster", "Cluster", Deployment::cluster, light, together),
+                new Fleet("fleet-single", "One server", Deployment::single, List.of(Activity.LOCK), fifoFirst),
+                new Fleet("fleet-single", "One server", Deployment::single, List.of(Activity.SEMAPHORE), inTurn));
     }
 
     /** The ids of its results. */
@@ -83,25 +98,12 @@ public record Fleet(String id, String title, Supplier<Deployment> servers, List<
         return id + "-" + activity.name().toLowerCase(Locale.ROOT);
     }
 
-    private List<List<Subject>> turns() {
-        return heavy ? LIBRARIES.stream().map(List::of).toList() : List.of(LIBRARIES);
-    }
-
-    /** By default 12 s, in which a client stops its heartbeat and a waiter slows down. */
-    private static Duration settling(Duration round) {
-        return round.multipliedBy(12);
-    }
-
-    /** By default 30 s for quiet clients, which is the longest period of either library's timers. */
-    private static Duration window(Activity activity, Duration round) {
-        return round.multipliedBy(activity.isBusy() ? 8 : 30);
-    }
-
     /** The expected duration, for rounds of this length. */
     public Duration estimate(Duration round) {
         Duration total = SETUP;
-        for (Activity activity : activities) total = total.plus(settling(round)).plus(window(activity, round));
-        return total.multipliedBy(turns().size());
+        for (Activity activity : activities)
+            total = total.plus(activity.settling(round)).plus(activity.window(round));
+        return total.multipliedBy(turns.size());
     }
 
     /**
@@ -112,7 +114,7 @@ public record Fleet(String id, String title, Supplier<Deployment> servers, List<
     public void measure(List<Integer> sizes, Duration round, Consumer<CurveFigures> results)
             throws IOException, InterruptedException {
         Map<Activity, CurveFigures> curves = new HashMap<>();
-        for (List<Subject> subjects : turns()) {
+        for (List<Subject> subjects : turns) {
             List<Run> runs = new ArrayList<>();
             try (Deployment empty = servers.get()) {
                 for (Subject subject : subjects) runs.add(new Run(subject));
@@ -135,15 +137,16 @@ public record Fleet(String id, String title, Supplier<Deployment> servers, List<
     private static void measure(List<Run> runs, Deployment empty, Activity activity, Duration round, CurveFigures curve)
             throws IOException, InterruptedException {
         for (Run run : runs) run.ask(new FleetMain.Start(activity));
-        Thread.sleep(settling(round).toMillis());
+        Thread.sleep(activity.settling(round).toMillis());
         Reading emptyBefore = Reading.of(empty, 0, 0);
         List<Map<Integer, Reading>> before = new ArrayList<>();
         for (Run run : runs) before.add(run.read());
-        Thread.sleep(window(activity, round).toMillis());
+        Thread.sleep(activity.window(round).toMillis());
         Sample background = Reading.of(empty, 0, 0).ratesSince(emptyBefore);
         for (int index = 0; index < runs.size(); index++) {
             Run run = runs.get(index);
             Map<Integer, Reading> after = run.read();
+            before.get(index).keySet().removeIf(size -> !activity.involves(size));
             before.get(index)
                     .forEach((size, first) -> curve.points()
                             .computeIfAbsent(size, point -> new LinkedHashMap<>())

@@ -36,10 +36,12 @@ final class FleetMain {
 
     private static final ScheduledExecutorService TIMER = Executors.newSingleThreadScheduledExecutor();
     private static final long RETRY_MILLIS = 1_000;
+    private static final long PACE_MILLIS = 1_000;
 
     private final List<FleetClient> clients;
     private final AtomicLong holds = new AtomicLong();
     private final AtomicLong errors = new AtomicLong();
+    private volatile Activity current = Activity.IDLE;
 
     /** Each client uses a lock once, so that it has opened whatever it opens lazily. */
     private FleetMain(int size, Supplier<FleetClient> factory) {
@@ -59,17 +61,21 @@ final class FleetMain {
 
     /** One client every 2 ms: a thousand subscriptions at once would time out in the shared event loop. */
     private void start(Activity activity) throws InterruptedException {
-        for (FleetClient client : clients) {
-            loop(client, activity);
-            Thread.sleep(2);
+        current = activity;
+        if (!activity.involves(clients.size())) return;
+        for (int number = 0; number < clients.size(); number++) {
+            loop(clients.get(number), activity, activity == Activity.PACED ? "own:" + number : "shared");
+            // Paced clients are spread over their period, so that no burst falls on the edge of a window.
+            Thread.sleep(activity == Activity.PACED ? PACE_MILLIS / clients.size() : 2);
         }
     }
 
-    /** Acquires, holds, releases and queues again, until the JVM ends. */
+    /** Acquires, holds and releases, again and again until another activity starts. */
     @SuppressWarnings("FutureReturnValueIgnored") // failures are counted, and the loop goes on
-    private void loop(FleetClient client, Activity activity) {
-        CompletionStage<Hold> acquired =
-                activity == Activity.SEMAPHORE ? client.permit("shared") : client.lock("shared");
+    private void loop(FleetClient client, Activity activity, String name) {
+        if (activity != current) return;
+        long begin = System.nanoTime();
+        CompletionStage<Hold> acquired = activity == Activity.SEMAPHORE ? client.permit(name) : client.lock(name);
         acquired.thenCompose(hold -> {
                     holds.incrementAndGet();
                     CompletableFuture<Hold> expired = new CompletableFuture<>();
@@ -79,8 +85,10 @@ final class FleetMain {
                 .thenCompose(Hold::release)
                 .whenComplete((released, failure) -> {
                     if (failure != null) errors.incrementAndGet();
-                    long pause = failure == null ? 0 : RETRY_MILLIS;
-                    TIMER.schedule(() -> loop(client, activity), pause, TimeUnit.MILLISECONDS);
+                    long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
+                    long paced = activity == Activity.PACED ? PACE_MILLIS - took : 0;
+                    long pause = failure == null ? paced : RETRY_MILLIS;
+                    TIMER.schedule(() -> loop(client, activity, name), pause, TimeUnit.MILLISECONDS);
                 });
     }
 

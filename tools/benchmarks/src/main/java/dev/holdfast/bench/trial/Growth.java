@@ -61,7 +61,7 @@ public record Growth(String id, String title, String axis, List<Integer> points,
     /** With fewer points, for the overview. */
     public Growth shorter() {
         List<Integer> fewer =
-                axis.equals("JVMs") ? List.of(1, 3, 8) : axis.equals("threads") ? List.of(1, 4, 16, 64) : points;
+                axis.equals("JVMs") ? List.of(1, 3, 8) : axis.equals("threads") ? List.of(1, 16, 64) : points;
         return new Growth(id, title, axis, fewer, at);
     }
 }

@@ -35,15 +35,20 @@ public final class JvmTrials {
      * @param heldMillis how long each hold lasts
      */
     public static Trial.Opening contention(int number, int threads, long heldMillis) {
-        return (subject, context) -> new Competitors(context.startJvms(subject, number), threads, heldMillis, context);
+        return (subject, context) -> {
+            boolean warm = context.jvms().has(subject, number);
+            return new Competitors(context.connectJvms(subject, number), warm, threads, heldMillis, context);
+        };
     }
 
-    private record Competitors(List<ChildJvm> jvms, int threads, long heldMillis, TrialContext context)
+    /** @param warm whether an earlier work has warmed these JVMs up */
+    private record Competitors(List<ChildJvm> jvms, boolean warm, int threads, long heldMillis, TrialContext context)
             implements Trial {
 
         /** Each first uses a lock of its own, and then all compete for one. */
         @Override
         public void warmUp(Duration longest) throws Exception {
+            if (warm) return;
             ask(jvms, jvm -> new Contention(context.name(), jvm, 1, 0, WARM_UP_MILLIS));
             String shared = context.name();
             warmUpAll(jvms, longest, () -> jvm -> new Contention(shared, jvm, 1, 0, WARM_UP_MILLIS));
@@ -79,7 +84,7 @@ public final class JvmTrials {
      * garbage collection or a suspended machine. The result is how long the others wait for the lock meanwhile.
      */
     public static Trial pausedWaiter(Subject subject, TrialContext context) throws Exception {
-        List<ChildJvm> jvms = context.startJvms(subject, WAITERS);
+        List<ChildJvm> jvms = context.connectJvms(subject, WAITERS);
         String shared = context.name();
         ask(jvms, jvm -> new Contention(shared, jvm, 1, 0, WARM_UP_MILLIS / 2));
         Library holder = context.connect(subject);
@@ -152,7 +157,7 @@ public final class JvmTrials {
 
     private static Trial message(Subject subject, TrialContext context, ToLongFunction<TimedHold> end)
             throws Exception {
-        List<ChildJvm> jvms = context.startJvms(subject, 2);
+        List<ChildJvm> jvms = context.connectJvms(subject, 2);
         return new Trial() {
             @Override
             public void warmUp(Duration longest) throws Exception {

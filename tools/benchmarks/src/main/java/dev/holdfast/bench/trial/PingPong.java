@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  * @param theirs the channel that this side publishes to
  * @param begins whether this side publishes first
  */
-record PingPong(String mine, String theirs, boolean begins, long millis) implements ChildMain.Task {
+record PingPong(String mine, String theirs, boolean begins, long millis) implements ChildMain.Request, ChildMain.Task {
 
     /** How long a side waits for a message before it assumes that the other side has ended. */
     private static final long PATIENCE_MILLIS = 500;

@@ -30,7 +30,7 @@ public record RoundPlan(int warmups, Duration compiling, int rounds, Duration ti
 
     /** Each JVM holds a shared lock only some hundred times a second, and all compile at once. */
     RoundPlan forSeveralJvms() {
-        return compilingLonger(8);
+        return compilingLonger(5);
     }
 
     /** The time for one contender if it needs all of its warm-up. A round without a length counts as 2.5 s. */
@@ -55,14 +55,14 @@ public record RoundPlan(int warmups, Duration compiling, int rounds, Duration ti
     }
 
     /**
-     * Four times as many rounds of a quarter of the time, with the throughput measured in {@link Slices}. For contenders that are
+     * Three times as many rounds of a quarter of the time, with the throughput measured in {@link Slices}. For contenders that are
      * nearly equal.
      *
      * @param threads of the work; several take some milliseconds to reach their pace and to stop, so their slices are longer
      */
     RoundPlan sliced(int threads) {
         return new RoundPlan(
-                warmups, compiling, 4 * rounds, time.dividedBy(4), Duration.ofMillis(threads == 1 ? 5 : 50));
+                warmups, compiling, 3 * rounds, time.dividedBy(4), Duration.ofMillis(threads == 1 ? 5 : 50));
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -64,10 +65,12 @@ public record Work(
 
     /** The duration if every contender needs all of its warm-up. Starting several JVMs counts as 9 s. */
     public Duration estimate(RoundPlan usual) {
-        return plan.apply(usual)
-                .longest()
-                .plusSeconds(id.contains("jvms") ? 9 : 0)
-                .multipliedBy(contenders.size());
+        return plan.apply(usual).longest().plusSeconds(needsJvmPool(id) ? 9 : 0).multipliedBy(contenders.size());
+    }
+
+    /** Whether the work or the point of a curve with this id runs in the JVMs of a {@link JvmPool}. */
+    public static boolean needsJvmPool(String id) {
+        return id.contains("jvms") || id.startsWith("paused-waiter");
     }
 
     Work plan(UnaryOperator<RoundPlan> own) {
@@ -83,11 +86,14 @@ public record Work(
                 .toList());
     }
 
-    /** With only the contenders that the overview shows, and the expectations about those. */
+    /** With only the contenders that the overview shows. */
     public Work overviewContenders() {
-        List<Contender> shown = contenders.stream()
-                .filter(contender -> Overview.includes(id, contender.name()))
-                .toList();
+        return keeping(contender -> Overview.includes(id, contender.name()));
+    }
+
+    /** With only these contenders, and the expectations about them. */
+    public Work keeping(Predicate<Contender> wanted) {
+        List<Contender> shown = contenders.stream().filter(wanted).toList();
         List<Expectation> checked = expectations.stream()
                 .filter(expectation -> contenders.stream()
                         .allMatch(contender -> shown.contains(contender) || !expectation.names(contender.name())))
@@ -107,7 +113,8 @@ public record Work(
         String added = Numbers.millis(millis);
         List<Expectation> reported =
                 expectations.stream().map(Expectation::withoutLimit).toList();
-        UnaryOperator<RoundPlan> shorter = usual -> plan.apply(usual.shorter());
+        // Short rounds of JVMs that take turns would have too few samples for a p99.
+        UnaryOperator<RoundPlan> shorter = needsJvmPool(id) ? plan : usual -> plan.apply(usual.shorter());
         return new Work(id + "+" + added, title + ", " + added + " added", millis, contenders, reported, shorter);
     }
 }

@@ -31,11 +31,13 @@ public final class Works {
     private static final String TRIP_TO_THREAD = "publish to a waiting thread";
 
     private static final Subject[] LOCKS = {
-        LETTUCE, REDISSON, SPRING, SHEDLOCK, HOLDFAST, HOLDFAST_REDISSON, HOLDFAST_JEDIS
+        LETTUCE, REDISSON, SPRING, SPRING_SPIN, SHEDLOCK, HOLDFAST, HOLDFAST_REDISSON, HOLDFAST_JEDIS
     };
 
     /** Those that can wait for a lock. */
-    private static final Subject[] WAITING = {LETTUCE, REDISSON, SPRING, SPRING_SPIN, HOLDFAST, HOLDFAST_REDISSON};
+    private static final Subject[] WAITING = {
+        LETTUCE, REDISSON, REDISSON_FAIR, SPRING, SPRING_SPIN, HOLDFAST, HOLDFAST_REDISSON
+    };
 
     private static final Subject[] COUNTERS = {LETTUCE, REDISSON, HOLDFAST, HOLDFAST_REDISSON, HOLDFAST_JEDIS};
 
@@ -49,7 +51,7 @@ public final class Works {
     private static final RoundPlan MANY_SHORT = new RoundPlan(4, 25, Duration.ofMillis(100)).compilingLonger(25);
 
     /** The time is that of the standstill. */
-    private static final RoundPlan STANDSTILLS = new RoundPlan(0, 5, Duration.ofSeconds(4));
+    private static final RoundPlan STANDSTILLS = new RoundPlan(0, 3, Duration.ofSeconds(2));
 
     /** One round, long enough for each lease to be renewed once. */
     private static final RoundPlan ONE_RENEWAL = new RoundPlan(0, 1, Duration.ofSeconds(10));
@@ -114,7 +116,7 @@ public final class Works {
                 Work.of("try-other", "Failed tryAcquire of a lock held by another client")
                         .by(LockTrials::tryOther, LOCKS)
                         .by(LockTrials::tryOther, HOLDFAST_PLAIN)
-                        .expect(value(READS).atMost(1.05), beside(REDISSON))
+                        .expect(value(READS).atMost(1.05), beside(REDISSON), beside(SPRING_SPIN))
                         .alsoExpect(PLAIN_LOCK)
                         .plan(usual -> usual.sliced(1)),
                 jvms(
@@ -134,11 +136,19 @@ public final class Works {
                 jvms(4, 10),
                 Work.of(
                                 "paused-waiter",
-                                "One lock, 3 JVMs: longest wait while the process that is next in the queue is stopped for 4 s")
-                        .by(JvmTrials::pausedWaiter, REDISSON, SPRING, HOLDFAST, HOLDFAST_REDISSON)
+                                "One lock, 3 JVMs: longest wait while the process that is next in the queue is stopped for 2 s")
+                        .by(
+                                JvmTrials::pausedWaiter,
+                                REDISSON,
+                                REDISSON_FAIR,
+                                SPRING,
+                                SPRING_SPIN,
+                                HOLDFAST,
+                                HOLDFAST_REDISSON)
                         .expect(
                                 value(LONGEST_WAIT).atMost(250),
                                 ratio(HOLDFAST, REDISSON, LONGEST_WAIT),
+                                ratio(HOLDFAST, REDISSON_FAIR, LONGEST_WAIT),
                                 ratio(HOLDFAST, SPRING, LONGEST_WAIT))
                         .plan(usual -> STANDSTILLS),
                 Work.of("semaphore", "Semaphore of 4, 16 threads")
@@ -224,7 +234,7 @@ public final class Works {
         return Work.of("uncontended-" + threads, "Lock and unlock, separate locks per thread, " + threads(threads))
                 .by(ownLocks(threads), LOCKS)
                 .by(ownLocks(threads), HOLDFAST_PLAIN)
-                .expect(beside(LETTUCE).atLeast(0.9), beside(REDISSON), beside(SPRING))
+                .expect(beside(LETTUCE).atLeast(0.9), beside(REDISSON), beside(SPRING_SPIN), beside(SPRING))
                 .alsoExpect(PLAIN_LOCK)
                 .plan(usual -> usual.sliced(threads));
     }
@@ -239,7 +249,7 @@ public final class Works {
         return Work.of("one-lock-" + threads, "One lock in one JVM, " + threads(threads))
                 .by(sharedLock(threads), WAITING)
                 .by(sharedLock(threads), HOLDFAST_JEDIS)
-                .expect(beside(REDISSON), beside(SPRING));
+                .expect(beside(REDISSON), beside(REDISSON_FAIR), beside(SPRING));
     }
 
     private static Work jvms(int threads, int heldMillis, Contender... others) {
@@ -248,7 +258,7 @@ public final class Works {
                         "One lock, 3 JVMs of " + threads(threads) + ", held for " + heldMillis + " ms")
                 .by(others)
                 .by(JvmTrials.contention(JVMS, threads, heldMillis), WAITING)
-                .expect(beside(REDISSON), beside(SPRING))
+                .expect(beside(REDISSON), beside(REDISSON_FAIR), beside(SPRING))
                 .plan(usual -> heldMillis == 0 ? usual.forSeveralJvms() : usual.compilingLonger(3));
     }
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,8 +69,8 @@ final class PagesTest {
 
     @Test
     void retryOnlyClientsArePeersAndThePlainLockIsComparedToo() throws IOException {
-        assertThat(overview(Map.of("Holdfast", 6_000.0, "Holdfast, plain lock", 4_000.0, "Spring (spin)", 8_000.0)))
-                .contains("25 % slower than Spring (spin); plain lock 50 % slower than Spring (spin)\n");
+        assertThat(overview(Map.of("Holdfast", 6_000.0, "Holdfast, plain lock", 4_000.0, "Spring (default)", 8_000.0)))
+                .contains("25 % slower than Spring (default); plain lock 50 % slower than Spring (default)\n");
     }
 
     @Test
@@ -93,6 +94,71 @@ final class PagesTest {
         assertThat(directory.resolve("page/fleet-single-waiting-command-rate.svg"))
                 .exists();
         assertThat(directory.resolve("page-details.md")).doesNotExist();
+    }
+
+    @Test
+    void aP99NeedsAThousandSamplesInAllRoundsTogether() throws IOException {
+        assertThat(withP99(999)).contains("1 thread | 500 | 500 |").doesNotContain("behind");
+        assertThat(withP99(1_000)).contains("1 thread | 500 (8.03) | 500 (2.01) |", ": p99 300 % above Redisson\n");
+    }
+
+    /** Two rounds, of which neither has enough samples by itself. */
+    private String withP99(int samples) throws IOException {
+        Map<String, List<Sample>> rounds = Map.of(
+                "Holdfast", List.of(round(500, 8), round(samples - 500, 1)),
+                "Redisson", List.of(round(500, 2), round(samples - 500, 1)));
+        Figures figures = new Figures();
+        figures.works().add(WorkFigures.of("uncontended-1", "", rounds, List.of()));
+        return overview(figures);
+    }
+
+    private static Sample round(int samples, long millis) {
+        Histogram nanos = new Histogram(3);
+        nanos.recordValueWithCount(millis * 1_000_000, samples);
+        return new Sample().with(Metric.THROUGHPUT, 500).withLatencies(nanos);
+    }
+
+    @Test
+    void eachRowIsComparedWithItsOwnContenders() throws IOException {
+        Figures figures = new Figures();
+        add(figures, "start-cold", Metric.READY, Map.of("Holdfast", 900, "Holdfast/Jedis", 300, "Redisson", 600));
+        add(
+                figures,
+                "paused-waiter",
+                Metric.LONGEST_WAIT,
+                Map.of("Holdfast", 100, "Redisson", 5, "Redisson (fair)", 2_000));
+        add(
+                figures,
+                "jvms-1-0ms+1 ms",
+                Metric.HANDOVER,
+                Map.of("Holdfast", 3_000, "Redisson", 2_500, "Redisson (fair)", 2_000));
+        Map<String, Sample> perHold = Map.of(
+                "Holdfast", new Sample().with(Metric.PER_HOLD, 9),
+                "Redisson", new Sample().with(Metric.PER_HOLD, 150),
+                "Redisson (fair)", new Sample().with(Metric.PER_HOLD, 7));
+        figures.curves().add(new CurveFigures("fleet-single-lock", "", "clients", Map.of(100, perHold)));
+        assertThat(overview(figures))
+                .contains("| Cold start, Holdfast over Jedis (ms) | 300 | 600 |  |")
+                .contains("""
+                ## Where Holdfast is behind
+
+                - Median hand-over between JVMs, +1 ms RTT: 50 % more than Redisson (fair)
+                - Longest wait behind a waiter paused for 2 s: 1900 % more than Redisson
+                - Cold start, new JVM to first lock: 50 % more than Redisson
+                - Fleets, where Redisson costs less: Per hold, against Redisson (fair) (commands)
+                """);
+    }
+
+    private static void add(Figures figures, String work, Metric metric, Map<String, Integer> values) {
+        Map<String, Sample> contenders = new LinkedHashMap<>();
+        values.forEach((name, value) -> contenders.put(name, new Sample().with(metric, value)));
+        figures.works().add(new WorkFigures(work, "", contenders, List.of()));
+    }
+
+    private String overview(Figures figures) throws IOException {
+        Path page = directory.resolve("page.md");
+        Pages.writeOverview(figures, page);
+        return Files.readString(page);
     }
 
     private static Sample fleet(double commands, double connections) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.bench.report.Figures.CurveFigures;
 import dev.holdfast.bench.report.Metric;
+import dev.holdfast.bench.subject.Subject;
 import dev.holdfast.rig.LocalRedis;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,13 +32,16 @@ final class FleetTest {
     @Tag("demo")
     @ParameterizedTest
     @MethodSource("dev.holdfast.bench.trial.Fleet#all")
-    void bothLibrariesConnectOnEveryTopology(Fleet fleet) throws Exception {
+    void allLibrariesConnectOnEveryTopology(Fleet fleet) throws Exception {
         List<CurveFigures> curves = new ArrayList<>();
         fleet.measure(List.of(10), Duration.ofMillis(50), curves::add);
         assertThat(curves.stream().map(CurveFigures::id).distinct()).containsExactlyElementsOf(fleet.ids());
         assertThat(curves)
                 .allSatisfy(curve -> assertThat(curve.points().get(10))
-                        .containsOnlyKeys("Holdfast", "Redisson")
+                        .containsOnlyKeys(fleet.turns().stream()
+                                .flatMap(List::stream)
+                                .map(Subject::title)
+                                .toList())
                         .allSatisfy((library, cost) ->
                                 assertThat(cost.get(Metric.CONNECTIONS)).isPositive()));
     }

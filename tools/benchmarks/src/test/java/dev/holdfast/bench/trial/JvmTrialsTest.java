@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.holdfast.bench.report.Metric;
 import dev.holdfast.bench.report.Sample;
 import dev.holdfast.bench.subject.Subject;
+import dev.holdfast.rig.ChildJvm;
 import dev.holdfast.rig.LocalRedis;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +23,8 @@ final class JvmTrialsTest {
     void nextProcessIsStopped() throws Exception {
         try (LocalRedis server = LocalRedis.start();
                 Meter meter = new Meter(server.uri());
-                TrialContext context = new TrialContext(server.uri(), meter)) {
+                JvmPool jvms = new JvmPool();
+                TrialContext context = new TrialContext(server.uri(), meter, jvms)) {
             Sample sample = JvmTrials.pausedWaiter(Subject.HOLDFAST, context).run(Duration.ofMillis(500));
             assertThat(sample.get(Metric.LONGEST_WAIT)).isPositive();
         }
@@ -29,7 +34,8 @@ final class JvmTrialsTest {
     void theThreadsOfANewJvmHoldLocksOfTheirOwn() throws Exception {
         try (LocalRedis server = LocalRedis.start();
                 Meter meter = new Meter(server.uri());
-                TrialContext context = new TrialContext(server.uri(), meter)) {
+                JvmPool jvms = new JvmPool();
+                TrialContext context = new TrialContext(server.uri(), meter, jvms)) {
             Sample sample = JvmTrials.firstSeconds(Subject.HOLDFAST, context).run(Duration.ofMillis(300));
             assertThat(sample.get(Metric.THROUGHPUT)).isPositive();
             assertThat(server.command("KEYS", "*-15}:fence")).contains(context.prefix());
@@ -41,13 +47,34 @@ final class JvmTrialsTest {
     void jvmsMeet() throws Exception {
         try (LocalRedis server = LocalRedis.start();
                 Meter meter = new Meter(server.uri());
-                TrialContext context = new TrialContext(server.uri(), meter)) {
+                JvmPool jvms = new JvmPool();
+                TrialContext context = new TrialContext(server.uri(), meter, jvms)) {
             Sample sample = JvmTrials.contention(2, 2, 0)
                     .open(Subject.HOLDFAST, context)
                     .run(Duration.ofMillis(500));
             assertThat(sample.get(Metric.THROUGHPUT)).isPositive();
             assertThat(sample.get(Metric.HANDOVER)).isPositive();
             assertThat(sample.get(Metric.CLIENT_CPU)).isPositive();
+        }
+    }
+
+    @Test
+    void sharedJvmsUseTheServerOfTheLatestWork() throws Exception {
+        try (LocalRedis first = LocalRedis.start();
+                LocalRedis second = LocalRedis.start();
+                JvmPool jvms = new JvmPool()) {
+            Set<ChildJvm> used = new HashSet<>();
+            for (LocalRedis server : List.of(first, second, first)) {
+                try (Meter meter = new Meter(server.uri());
+                        TrialContext context = new TrialContext(server.uri(), meter, jvms)) {
+                    Sample sample = JvmTrials.contention(2, 1, 0)
+                            .open(Subject.REDISSON_FAIR, context)
+                            .run(Duration.ofMillis(300));
+                    assertThat(sample.calls()).as("the queue of the fair lock").containsKey("lindex");
+                    used.addAll(context.connectJvms(Subject.REDISSON_FAIR, 2));
+                }
+            }
+            assertThat(used).hasSize(2);
         }
     }
 }
