@@ -1,7 +1,6 @@
 package com.example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.holdfast.Holdfast;
 import java.util.ArrayList;
@@ -22,12 +21,13 @@ class Batch implements Worker.Gateway {
 
     private final Queue<Long> charged = new ConcurrentLinkedQueue<>();
     private final Set<String> busy = ConcurrentHashMap.newKeySet();
+    private final Set<String> violations = ConcurrentHashMap.newKeySet();
     private final AtomicInteger calls = new AtomicInteger();
 
     @Override
     public void charge(long job, String account, long fencingToken) throws InterruptedException {
-        assertTrue(busy.add(account), "two jobs at once on " + account);
-        assertTrue(calls.incrementAndGet() <= 2, "more than two calls at once");
+        if (!busy.add(account)) violations.add("two jobs at once on " + account);
+        if (calls.incrementAndGet() > 2) violations.add("more than two calls at once");
         Thread.sleep(2); // gives other workers time to interfere
         charged.add(job);
         calls.decrementAndGet();
@@ -44,6 +44,7 @@ class Batch implements Worker.Gateway {
         } finally {
             threads.shutdownNow();
         }
+        assertEquals(Set.of(), violations);
     }
 
     void assertEachJobWasDoneOnce() {

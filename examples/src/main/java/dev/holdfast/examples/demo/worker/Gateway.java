@@ -9,7 +9,10 @@ import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.rig.ParentJvm;
 import java.util.concurrent.TimeUnit;
 
-/** A simulated payment gateway, which each thread calls once per batch of orders. A semaphore limits the calls. */
+/**
+ * One thread's client of a simulated payment gateway. A semaphore limits the calls. The thread calls at intervals and not
+ * per order, so that the contention is similar on slow and fast machines.
+ */
 public final class Gateway {
 
     /** The name of the semaphore, after the prefix of the run. */
@@ -18,19 +21,22 @@ public final class Gateway {
     /** The limit of concurrent calls, from all workers together. */
     public static final int PERMITS = 2;
 
-    private static final long CALL_MILLIS = 20;
+    private static final long CALL_MILLIS = 60;
+    private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
     private final TimeSource time = TimeSource.system();
     private final DistributedSemaphore semaphore;
     private final ParentJvm coordinator;
+    private long due = time.nanos();
 
     Gateway(DistributedSemaphore semaphore, ParentJvm coordinator) {
         this.semaphore = semaphore;
         this.coordinator = coordinator;
     }
 
-    void call(int thread) throws InterruptedException {
+    void callIfDue(int thread) throws InterruptedException {
         long requested = time.nanos();
+        if (requested - due < 0) return;
         coordinator.send(new PermitRequested(thread));
         try (PermitLease permit = semaphore.acquire()) {
             long at = time.nanos();
@@ -39,5 +45,6 @@ public final class Gateway {
             TimeUnit.MILLISECONDS.sleep(CALL_MILLIS);
             coordinator.send(new PermitReleased(thread, time.nanos(), permit.isHeld()));
         }
+        due = time.nanos() + INTERVAL_NANOS;
     }
 }

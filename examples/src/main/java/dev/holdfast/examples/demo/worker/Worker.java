@@ -60,7 +60,6 @@ public final class Worker implements LockListener {
     private final FenceListener fence;
     private final Holdfast holdfast;
     private final LeaseOptions options;
-    private final Gateway gateway;
     private volatile boolean clinging;
 
     private Worker(Setup setup, ParentJvm coordinator) throws IOException, InterruptedException {
@@ -79,10 +78,6 @@ public final class Worker implements LockListener {
                 .patience(PATIENCE)
                 .connect();
         options = LeaseOptions.defaults().withDuration(Duration.ofMillis(setup.leaseMillis()));
-        gateway = new Gateway(
-                holdfast.semaphore(setup.prefix() + Gateway.NAME, Gateway.PERMITS)
-                        .withOptions(options),
-                coordinator);
         // On a busy machine, the first acquisition and renewal of a cold JVM can outlast the demo's short lease.
         try (LockLease first =
                 holdfast.lock(accounts() + "warm-up:" + setup.worker()).acquire()) {
@@ -125,6 +120,10 @@ public final class Worker implements LockListener {
     private void work(int thread) throws InterruptedException, SQLException {
         try (LedgerClient ledger = new LedgerClient(setup.ledger())) {
             OrderProcessor processor = new OrderProcessor(setup.worker(), thread, ledger, this::add, fence);
+            Gateway gateway = new Gateway(
+                    holdfast.semaphore(setup.prefix() + Gateway.NAME, Gateway.PERMITS)
+                            .withOptions(options),
+                    coordinator);
             while (true) {
                 coordinator.send(new OrderRequest(thread));
                 List<Order> orders = inboxes.get(thread - 1).take();
@@ -132,8 +131,8 @@ public final class Worker implements LockListener {
                 for (Order order : orders) {
                     boolean refused = true;
                     while (refused) refused = process(thread, order, processor) == Outcome.REFUSED;
+                    gateway.callIfDue(thread);
                 }
-                gateway.call(thread);
             }
         }
     }
