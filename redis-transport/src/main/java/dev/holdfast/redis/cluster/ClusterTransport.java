@@ -79,7 +79,7 @@ public final class ClusterTransport implements RedisTransport {
         NodeConnector connector = new NodeConnector(servers, seeds);
         this.timeout = timeout;
         activity = new Activity(time);
-        nodes = new NodeTable(connector, seeds, activity, time, timeout, this::refreshTopology);
+        nodes = new NodeTable(connector, seeds, activity, time, timeout);
         checks = EvictionWatch.schedule(time, this::check);
         subscriptions = new ClusterSubscriptions(
                 connector, nodes, attempt, activity, time, blockingTasks, this::refreshTopology);

@@ -44,7 +44,6 @@ final class Node implements CommandConnection {
 
     /**
      * @param onTraitsKnown runs when the server's version and mode are known
-     * @param onSuspected runs when the node is late to reply after an idle period
      */
     Node(
             Address address,
@@ -52,8 +51,7 @@ final class Node implements CommandConnection {
             Activity activity,
             TimeSource time,
             Duration timeout,
-            Runnable onTraitsKnown,
-            Runnable onSuspected) {
+            Runnable onTraitsKnown) {
         this.address = address;
         this.activity = activity;
         this.time = time;
@@ -65,7 +63,7 @@ final class Node implements CommandConnection {
         this.askingConnection = new LazyConnection(address, time, timeout, () -> connector.connect(address));
         this.replicationWaits = new ReplicationWaits(this::openAnother);
         this.evictions = new EvictionWatch(this, time, activity);
-        this.idleCheck = new IdleCheck(this, time, onSuspected);
+        this.idleCheck = new IdleCheck(this, time);
     }
 
     IdleCheck idleCheck() {

@@ -42,7 +42,6 @@ final class NodeTable {
     private final Activity activity;
     private final TimeSource time;
     private final Duration timeout;
-    private final Runnable refreshTopology;
     private final Map<Address, Node> nodes = new ConcurrentHashMap<>();
     private final AtomicReferenceArray<@Nullable Node> bySlot = new AtomicReferenceArray<>(Slots.COUNT);
     private volatile ServerTraits traits = new ServerTraits("unknown", false, false, true);
@@ -50,19 +49,12 @@ final class NodeTable {
     private volatile Set<Address> members = Set.of();
     private volatile boolean closed;
 
-    NodeTable(
-            Connector connector,
-            List<Address> seeds,
-            Activity activity,
-            TimeSource time,
-            Duration timeout,
-            Runnable refreshTopology) {
+    NodeTable(Connector connector, List<Address> seeds, Activity activity, TimeSource time, Duration timeout) {
         this.connector = connector;
         this.seeds = List.copyOf(seeds);
         this.activity = activity;
         this.time = time;
         this.timeout = timeout;
-        this.refreshTopology = refreshTopology;
     }
 
     /** The owner of a slot, as far as this client knows. */
@@ -81,7 +73,7 @@ final class NodeTable {
     /** The node at an address. Creates it if it is unknown. */
     Node nodeAt(Address address) {
         Node node = nodes.computeIfAbsent(
-                address, to -> new Node(to, connector, activity, time, timeout, this::updateTraits, refreshTopology));
+                address, to -> new Node(to, connector, activity, time, timeout, this::updateTraits));
         node.markUsed(time.nanos());
         return node;
     }
@@ -132,9 +124,7 @@ final class NodeTable {
         }
         // A promoted replica is a new server, although no connection was reopened.
         if (!owners.containsAll(primaries)) activity.reconnected();
-        List<Node> former = primaries;
         primaries = owners;
-        for (Node node : former) if (!owners.contains(node)) node.idleCheck().abandon();
         members = topology.members();
         owners.forEach(Node::open);
         long now = time.nanos();

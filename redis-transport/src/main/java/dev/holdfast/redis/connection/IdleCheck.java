@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * Validates a connection on use, as connection pools do: the first commands after an idle period wait for a {@code PING}. If the
  * connection has died meanwhile, they fail as not sent, which any caller may retry. Thread-safe.
  *
- * <p>A late {@code PING} fails nothing before the command timeout, since the server may only be slow. But the connection is dropped
- * if a second one overtakes it, as in {@link SilenceWatch}.
+ * <p>A late {@code PING} fails nothing before the command timeout, since the server or this JVM may only be slow. After it, {@link
+ * SilenceWatch} decides whether the connection is dead. A probe or a topology query before that would add to any overload.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the callbacks handle both outcomes
 public final class IdleCheck {
@@ -28,24 +28,20 @@ public final class IdleCheck {
     /** Longer than the polls of any waiter are apart. */
     private static final long IDLE = Duration.ofSeconds(6).toNanos();
 
-    /** A {@code PING} is late after this time plus two round trips. */
-    private static final long SLACK = Duration.ofMillis(200).toNanos();
+    /** A second {@code PING} follows if the first has no reply for this long. */
+    private static final long LATE = Duration.ofMillis(200).toNanos();
 
     /** One {@code PING}, and the commands that wait for it. */
     private record Ping(CompletableFuture<List<String>> reply, DelayedCommands waiting) {}
 
     private final CommandConnection connection;
     private final TimeSource time;
-    private final Runnable onLate;
     private final AtomicReference<@Nullable Ping> running = new AtomicReference<>();
     private volatile long lastUsed;
-    private volatile long roundTrip;
 
-    /** @param onLate runs on the timer's thread when a {@code PING} is late */
-    public IdleCheck(CommandConnection connection, TimeSource time, Runnable onLate) {
+    public IdleCheck(CommandConnection connection, TimeSource time) {
         this.connection = connection;
         this.time = time;
-        this.onLate = onLate;
         this.lastUsed = time.nanos();
     }
 
@@ -80,29 +76,21 @@ public final class IdleCheck {
         }
     }
 
-    /** Fails the waiting commands as not sent, because they belong to another server now. */
-    public void abandon() {
-        Ping ping = running.get();
-        if (ping != null) ping.reply.completeExceptionally(notSent("the server has been replaced", null));
-    }
-
+    /** The second {@code PING} bounds the wait. When it times out the first is overdue too, so no retry is sent into the silence. */
     private void send(Ping ping) {
-        long sent = time.nanos();
-        Subscription timer = time.schedule(SLACK + 2 * roundTrip, () -> {
-            onLate.run();
-            SilenceWatch.probe(() -> connection.openAnother(Duration.ZERO)).thenAccept(replied -> {
-                if (replied && !ping.reply.isDone()) connection.drop();
-            });
-        });
+        Subscription timer = time.schedule(LATE, () -> ask(ping, false));
         ping.reply.whenComplete((pong, failure) -> {
             timer.close();
             // Also after a failure: on a link slower than the command timeout, nothing would ever be sent.
             lastUsed = time.nanos();
-            if (failure == null) roundTrip = lastUsed - sent;
             running.set(null);
             ping.waiting.sendAll();
         });
-        Futures.ask(() -> connection.command(List.of("PING"))).whenComplete((pong, failure) -> {
+        ask(ping, true);
+    }
+
+    private void ask(Ping ping, boolean untimed) {
+        Futures.ask(() -> connection.command(List.of("PING"), untimed)).whenComplete((pong, failure) -> {
             if (failure == null || ServerProbe.isRefusal(failure)) ping.reply.complete(List.of());
             else if (Futures.cause(failure) instanceof OutcomeUnknownException unknown)
                 ping.reply.completeExceptionally(notSent("no reply to PING on an idle connection", unknown));

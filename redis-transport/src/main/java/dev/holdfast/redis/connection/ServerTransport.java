@@ -55,7 +55,7 @@ public final class ServerTransport implements RedisTransport {
         this.traits = traits;
         this.shortcuts = new Shortcuts(connection);
         this.role = new RoleCheck(connection, time);
-        this.idleCheck = new IdleCheck(connection, time, () -> {});
+        this.idleCheck = new IdleCheck(connection, time);
         this.replicationWaits = new ReplicationWaits(connection::openAnother);
         this.activity = activity;
         this.evictions = new EvictionWatch(connection, time, activity);

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
  * Decides when a connection without replies is dead. Silence alone does not show it: the link may be slow or the server stalled,
@@ -83,16 +82,12 @@ final class SilenceWatch {
     private void probe() {
         probing = true;
         long silentSince = heardAt;
-        probe(() -> openAnother.apply(timeout.multipliedBy(MAX_TIMEOUTS))).thenAccept(replied -> {
-            probing = false;
-            if (replied && isSilent() && heardAt == silentSince) dropConnection.run();
-        });
-    }
-
-    /** Completes with whether the server has replied to a {@code PING} on a new connection. */
-    static CompletionStage<Boolean> probe(Supplier<CompletionStage<CommandConnection>> open) {
-        return Futures.ask(open)
+        Futures.ask(() -> openAnother.apply(timeout.multipliedBy(MAX_TIMEOUTS)))
                 .thenCompose(other -> other.command(List.of("PING")).whenComplete((reply, failure) -> other.close()))
-                .handle((reply, failure) -> failure == null || ServerProbe.isRefusal(failure));
+                .whenComplete((reply, failure) -> {
+                    probing = false;
+                    boolean replied = failure == null || ServerProbe.isRefusal(failure);
+                    if (replied && isSilent() && heardAt == silentSince) dropConnection.run();
+                });
     }
 }

@@ -170,7 +170,7 @@ class ClusterTransportTest {
         first.link.blackhole();
         cluster.move(0, cluster.spare, cluster.nodes);
         CompletableFuture<?> call = cluster.run(0);
-        cluster.advance(800);
+        cluster.advance(3200);
         assertThat(call).isDone();
         assertThat(failure(call)).isInstanceOf(BackendUnavailableException.class);
         assertServedBy(cluster.spare, 0);

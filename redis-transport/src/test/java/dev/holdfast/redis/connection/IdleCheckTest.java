@@ -10,20 +10,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 /** An {@link Error} while a connection is validated. */
 class IdleCheckTest implements CommandConnection {
 
     private final FailingTime time = new FailingTime(new VirtualTime());
-    private final IdleCheck check = new IdleCheck(this, time, () -> {});
+    private final IdleCheck check = new IdleCheck(this, time);
     private final List<String> sent = new ArrayList<>();
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void aCommandWhosePingThrewIsNeverSentAndTheNextOneIs(int call) {
-        time.failCall(call);
+    @Test
+    void aCommandWhosePingThrewIsNeverSentAndTheNextOneIs() {
+        time.failCall(1);
         assertThatThrownBy(() -> check.afterPing(() -> command(List.of("first"))))
                 .isInstanceOf(InjectedError.class);
         assertThat(check.afterPing(() -> command(List.of("next")))).isCompleted();

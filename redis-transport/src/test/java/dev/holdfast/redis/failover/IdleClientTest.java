@@ -88,16 +88,33 @@ class IdleClientTest {
     void aConnectionThatDiedWhileIdleIsReplacedAndTheCallWasNotSent() {
         client.toOld.forgetConnections();
         var first = client.grant();
-        group.advance(300);
+        group.advance(2500);
         assertThat(first).isDone();
         assertThat(Stages.failure(first)).isInstanceOf(BackendUnavailableException.class);
-        assertServedBy(group.old, client.grant(), 4);
+        assertServedBy(group.old, client.grant(), 8);
+    }
+
+    @Test
+    void theRetryAfterAPingWithoutAReplyIsNotSentEither() {
+        client.toOld.blackhole();
+        var first = client.grant();
+        for (int millis = 0; millis < 2600 && !first.isDone(); millis++) group.advance(1);
+        assertThat(first).isDone();
+        var retry = client.grant();
+        group.advance(2600);
+        assertThat(Stages.failure(retry)).isInstanceOf(BackendUnavailableException.class);
     }
 
     @Test
     void aLinkThatBecameSlowWhileIdleKeepsItsConnectionAndItsCall() {
         client.toOld.roundTrip(Duration.ofMillis(700));
-        assertServedBy(group.old, client.grant(), 1500);
+        int connections = client.network.openConnections();
+        var call = client.grant();
+        group.advance(500);
+        assertThat(client.network.openConnections())
+                .as("probes would add to an overload")
+                .isEqualTo(connections);
+        assertServedBy(group.old, call, 1000);
         assertThat(client.toOld.drops()).isZero();
     }
 
