@@ -56,7 +56,7 @@ public class Worker {
                 Thread.sleep(200);
                 System.out.println("job " + job + " charged " + account + ", fencing token " + token);
             });
-            System.out.println("batch " + batch + ": " + done + " of " + JOBS + " jobs done by all instances");
+            System.out.println("batch " + batch + ": " + done + " of " + JOBS + " jobs done so far, by all instances");
         } finally {
             closed.complete(null);
         }
