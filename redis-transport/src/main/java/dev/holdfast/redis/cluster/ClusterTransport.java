@@ -248,7 +248,7 @@ public final class ClusterTransport implements RedisTransport {
 
         private void sendTo(Node node, boolean asking) {
             CompletionStage<T> outcome = node.idleCheck().delays(script)
-                    ? node.idleCheck().afterPing(() -> operation.runAt(node, asking))
+                    ? node.idleCheck().afterPing(() -> runUnlessMoved(node, asking))
                     : operation.runAt(node, asking);
             outcome.whenComplete((answer, failure) -> {
                 Throwable cause = failure == null ? null : Futures.cause(failure);
@@ -257,6 +257,13 @@ public final class ClusterTransport implements RedisTransport {
                 else if (cause instanceof Redirection redirection) follow(node, redirection);
                 else fail(cause);
             });
+        }
+
+        /** The node may have been replaced while the command waited, and not know it yet. */
+        private CompletionStage<T> runUnlessMoved(Node node, boolean asking) {
+            if (asking || slot < 0 || node.equals(nodes.ownerOf(slot))) return operation.runAt(node, asking);
+            return CompletableFuture.failedFuture(
+                    BackendUnavailableException.transientFailure("not sent: slot " + slot + " has moved", null));
         }
 
         private void follow(Node from, Redirection redirection) {

@@ -76,13 +76,11 @@ public final class IdleCheck {
         }
     }
 
-    /** The second {@code PING} bounds the wait. When it times out the first is overdue too, so no retry is sent into the silence. */
+    /** The first {@code PING} has no timeout, and counts as silence when it is overdue. The second bounds the wait. */
     private void send(Ping ping) {
         Subscription timer = time.schedule(LATE, () -> ask(ping, false));
         ping.reply.whenComplete((pong, failure) -> {
             timer.close();
-            // Also after a failure: on a link slower than the command timeout, nothing would ever be sent.
-            lastUsed = time.nanos();
             running.set(null);
             ping.waiting.sendAll();
         });
@@ -91,6 +89,8 @@ public final class IdleCheck {
 
     private void ask(Ping ping, boolean untimed) {
         Futures.ask(() -> connection.command(List.of("PING"), untimed)).whenComplete((pong, failure) -> {
+            // Only the first ends the idle period: by its reply, however late, or by the end of its connection.
+            if (untimed) lastUsed = time.nanos();
             if (failure == null || ServerProbe.isRefusal(failure)) ping.reply.complete(List.of());
             else if (Futures.cause(failure) instanceof OutcomeUnknownException unknown)
                 ping.reply.completeExceptionally(notSent("no reply to PING on an idle connection", unknown));

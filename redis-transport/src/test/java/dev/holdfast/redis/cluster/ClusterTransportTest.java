@@ -157,6 +157,18 @@ class ClusterTransportTest {
     }
 
     @Test
+    void aCallThatAwaitsAPingIsNotSentToAPrimaryThatWasReplacedMeanwhile() {
+        cluster.advance(7000);
+        first.link.roundTrip(Duration.ofMillis(1500));
+        cluster.move(0, cluster.spare, cluster.nodes.subList(1, cluster.nodes.size()));
+        CompletableFuture<?> call = cluster.run(0);
+        second.error = "TRYAGAIN later";
+        assertThat(failureOf(1)).as("refreshes the topology").isNotNull();
+        assertThat(first.received).isZero();
+        assertThat(failure(call)).isInstanceOf(BackendUnavailableException.class);
+    }
+
+    @Test
     void anIdleClientFollowsAFailoverOfASilentPrimary() {
         first.link.blackhole();
         cluster.move(0, cluster.spare, cluster.nodes);
