@@ -26,8 +26,7 @@ class NodeTest {
             NodeView.of("a1 10.0.0.1:7000@1 myself,master - 0 0 1 connected 0-16383", "asked");
 
     private final VirtualTime time = new VirtualTime();
-    private final Node node =
-            new Node(HERE, new Nowhere(), new Activity(time), time, Duration.ofSeconds(2), () -> {}, () -> {});
+    private final Node node = new Node(HERE, new Nowhere(), new Activity(time), time, Duration.ofSeconds(2), () -> {});
 
     @Test
     void aNodeThatDoesNotAnswerIsUnhealthyUntilItDoes() {
