@@ -44,7 +44,7 @@ final class RecordedFluxResponse extends ServerHttpResponseDecorator {
     /** After a cancellation the real response may be committed, as by a timeout filter. These take its place. */
     private volatile @Nullable HttpHeaders detachedHeaders;
 
-    private volatile @Nullable HttpStatusCode detachedStatus;
+    private final AtomicReference<@Nullable HttpStatusCode> detachedStatus = new AtomicReference<>();
 
     RecordedFluxResponse(ServerHttpResponse response) {
         super(response);
@@ -62,7 +62,8 @@ final class RecordedFluxResponse extends ServerHttpResponseDecorator {
         if (decided.compareAndSet(false, true)) return true;
         HttpHeaders copy = new HttpHeaders();
         snapshot().forEach(copy::addAll);
-        detachedStatus = super.getStatusCode();
+        // The handler may be setting its own on another thread.
+        detachedStatus.compareAndSet(null, super.getStatusCode());
         detachedHeaders = copy;
         cancelled.complete(true);
         return false;
@@ -75,12 +76,12 @@ final class RecordedFluxResponse extends ServerHttpResponseDecorator {
 
     @Override
     public @Nullable HttpStatusCode getStatusCode() {
-        return detachedHeaders == null ? super.getStatusCode() : detachedStatus;
+        return detachedHeaders == null ? super.getStatusCode() : detachedStatus.get();
     }
 
     @Override
     public boolean setStatusCode(@Nullable HttpStatusCode status) {
-        detachedStatus = status;
+        detachedStatus.set(status);
         return detachedHeaders != null || super.setStatusCode(status);
     }
 
