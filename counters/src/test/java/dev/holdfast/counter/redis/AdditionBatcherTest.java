@@ -21,8 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -94,7 +92,7 @@ class AdditionBatcherTest extends ThroughAProxy {
         CommandProxy sharding = closing(CommandProxy.sharding(server, words));
         CompletableFuture<Void> released = new CompletableFuture<>();
         RecordingTransport transport = connect(sharding.uri());
-        AdditionBatcher additions = over(new Intercepting(transport, send -> released.thenCompose(now -> send.get())));
+        AdditionBatcher additions = over(Intercepting.holdingUntil(released, transport));
 
         for (int round = 1; round <= 2; round++) {
             Answer expected = new Answer.Done(round, true);
@@ -137,29 +135,6 @@ class AdditionBatcherTest extends ThroughAProxy {
         Awaitility.await()
                 .atMost(Duration.ofMinutes(1))
                 .until(() -> all.stream().allMatch(CompletableFuture::isDone));
-    }
-
-    /** Lets a test decide when and whether a script is sent. */
-    private static final class Intercepting extends ForwardingTransport {
-
-        private final Function<Supplier<CompletionStage<List<String>>>, CompletionStage<List<String>>> decide;
-
-        Intercepting(
-                RedisTransport transport,
-                Function<Supplier<CompletionStage<List<String>>>, CompletionStage<List<String>>> decide) {
-            super(transport);
-            this.decide = decide;
-        }
-
-        @Override
-        public CompletionStage<List<String>> evalsha(Script script, List<String> keys, List<String> args) {
-            return decide.apply(() -> super.evalsha(script, keys, args));
-        }
-
-        @Override
-        protected RedisTransport node(RedisTransport node) {
-            return this;
-        }
     }
 
     /** As a proxy that runs a shared command, and then reports an error of its own. */

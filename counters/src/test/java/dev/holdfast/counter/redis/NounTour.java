@@ -17,6 +17,7 @@ import dev.holdfast.redis.testing.RedisServer;
 import dev.holdfast.redis.testing.Stages;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
@@ -89,11 +90,13 @@ final class NounTour {
 
     /** Adds to so many counters at a time that the additions go together. In what order the server does it is open. */
     static void addToMany(RedisTransport transport) {
-        RedisCounterStore store = RedisCounterStore.over(transport);
-        IntStream.range(0, 200)
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        RedisCounterStore store = RedisCounterStore.over(Intercepting.holdingUntil(released, transport));
+        var sums = IntStream.range(0, 200)
                 .mapToObj(i -> store.apply(new Request("many" + i, Operation.Add.of(1), Duration.ZERO, null)))
-                .toList()
-                .forEach(Stages::join);
+                .toList();
+        released.complete(null);
+        sums.forEach(Stages::join);
     }
 
     private void useBounded(RedisCounterStore store) {

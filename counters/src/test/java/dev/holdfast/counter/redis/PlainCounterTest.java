@@ -29,7 +29,10 @@ class PlainCounterTest extends ThroughAProxy {
 
     /** In a namespace, which plain keys ignore. */
     private Counters namespaced() {
-        RedisTransport transport = closing(ClientLibrary.chosen().connect(server.uri()));
+        return namespaced(closing(ClientLibrary.chosen().connect(server.uri())));
+    }
+
+    private Counters namespaced(RedisTransport transport) {
         return closing(Counters.on(
                 RedisCounterStore.over(NamespacedTransport.in("staging").apply(transport))));
     }
@@ -64,10 +67,13 @@ class PlainCounterTest extends ThroughAProxy {
 
     @Test
     void batchedAdditionsReachTheirOwnKeys() {
-        Counters counters = namespaced();
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        Counters counters = namespaced(Intercepting.holdingUntil(
+                released, closing(ClientLibrary.chosen().connect(server.uri()))));
         List<CompletableFuture<Long>> sums = IntStream.range(0, 300)
                 .mapToObj(i -> counters.plainCounter("k" + i).addAsync(i + 1).toCompletableFuture())
                 .toList();
+        released.complete(null);
         for (int i = 0; i < sums.size(); i++) assertThat(sums.get(i).join()).isEqualTo(i + 1);
         assertThat(server.command("GET", "k299")).isEqualTo("300");
         assertThat(server.command("KEYS", "k*").lines()).hasSize(300);

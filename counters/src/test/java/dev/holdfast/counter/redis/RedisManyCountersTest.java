@@ -27,11 +27,15 @@ class RedisManyCountersTest extends RealClients {
     private final RedisServer server = RedisServer.shared();
     private final RecordingTransport recorded =
             new RecordingTransport(closing(ClientLibrary.chosen().connect(server.uri())));
-    private final Counters counters = closing(Counters.on(RedisCounterStore.over(recorded)));
+    private volatile CompletableFuture<Void> released = CompletableFuture.completedFuture(null);
+    private final Counters counters = closing(Counters.on(
+            RedisCounterStore.over(new Intercepting(recorded, send -> released.thenCompose(now -> send.get())))));
 
     private List<CompletionStage<Long>> addToAll(int delta) {
         List<CompletionStage<Long>> sums = new ArrayList<>();
+        released = new CompletableFuture<>();
         for (int i = 0; i < MANY; i++) sums.add(counters.counter(prefix + i).addAsync(i % 2 == 0 ? delta : -delta));
+        released.complete(null);
         return sums;
     }
 
