@@ -73,9 +73,13 @@ final class FleetTable {
             cells.add(Numbers.whole(ours.get(metric)) + " (" + Numbers.whole(theirs.get(metric)) + ")");
             if (isMore(ours, theirs, metric)) losses.add(metric.title().replace("/client", ""));
         }
-        boolean failures = ours.get(Metric.ERRORS) > 0 || theirs.get(Metric.ERRORS) > 0;
-        table.row(row.words() + (failures ? " (with failed calls)" : ""), cells.stream());
+        table.row(row.words() + failures(HOLDFAST, ours) + failures(row.peer(), theirs), cells.stream());
         if (!losses.isEmpty()) behind.add(row.words() + " (" + String.join(", ", losses) + ")");
+    }
+
+    private static String failures(Subject library, Sample result) {
+        double errors = result.get(Metric.ERRORS);
+        return errors > 0 ? "; " + Numbers.whole(errors) + " calls of " + library.title() + " failed" : "";
     }
 
     private static boolean isMore(Sample ours, Sample theirs, Metric metric) {

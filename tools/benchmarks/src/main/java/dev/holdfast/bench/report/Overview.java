@@ -77,7 +77,7 @@ public final class Overview {
             new Row("jvms-1-0ms+", "One lock, 3 JVMs of 1 thread"));
 
     private static final List<Row> COSTS = List.of(
-            new Row("jvms-1-0ms+", "Median hand-over between JVMs", Metric.HANDOVER),
+            new Row("jvms-1-0ms+", "Median gap when the lock moves to another JVM", Metric.HANDOVER),
             new Row("paused-waiter", "Longest wait behind a waiter paused for 2 s", Metric.LONGEST_WAIT),
             new Row("uncontended-16", "Client CPU per hold, 16 threads", Metric.CLIENT_CPU),
             new Row("uncontended-16", "Server CPU per hold, 16 threads", Metric.SERVER_CPU),
@@ -141,6 +141,7 @@ public final class Overview {
         text.append('\n')
                 .append(item("Setup: " + facts("processors", "server", "Java", "rounds")))
                 .append(item("Versions: " + facts("versions")));
+        if (!facts("added latency").isEmpty()) text.append(item("Added RTT: " + facts("added latency")));
         if (!facts("note").isEmpty()) text.append(item("Note: " + facts("note")));
         if (!figures.failures().isEmpty()) {
             text.append(item(figures.failures().stream()
@@ -153,11 +154,13 @@ public final class Overview {
 
                 Operations per second. In brackets is the p99 latency in ms over all rounds, if they have 1 000 samples. \
                 Redisson (fair) is `getFairLock`,
-                FIFO like Holdfast. Spring is Spring Integration's `RedisLockRegistry`, by default a spin lock. \
-                Bare Lettuce is a baseline, not a peer:
-                `SET NX PX`, compare-and-delete and `INCRBY`, with busy retries. Holdfast batches Lettuce's socket writes; \
-                Spring, ShedLock and the
-                baseline flush each command. Where results are close, the libraries alternate every 5 ms (50 ms with 16 threads) \
+                FIFO like Holdfast. Spring is Spring Integration's `RedisLockRegistry`, by default a spin lock; \
+                like ShedLock, it renews no lease. Bare
+                Lettuce is a baseline, not a peer: `SET NX PX`, compare-and-delete and `INCRBY`, with busy retries. \
+                Only Holdfast batches Lettuce's socket
+                writes, and hands a lock or permit to another thread of the same client without a round trip. \
+                Where results are close, there are three times
+                as many shorter rounds, in which the libraries alternate every 5 ms (50 ms with 16 threads) \
                 in random order.
 
                 """).append(table(RATES));

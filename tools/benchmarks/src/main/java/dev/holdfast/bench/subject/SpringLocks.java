@@ -22,15 +22,21 @@ final class SpringLocks {
 
     private SpringLocks() {}
 
-    /** Spring Integration's lock registry, with leases of 30 s that it renews. */
-    static Library spring(String uri, RedisLockType type) {
+    /**
+     * Spring Integration's lock registry, with leases of 30 s.
+     *
+     * @param renewing false by default; the first renewal is sent at once, which makes a third script per hold
+     */
+    static Library spring(String uri, RedisLockType type, boolean renewing) {
         LettuceConnectionFactory connections = springData(uri);
         ThreadPoolTaskScheduler renewals = new ThreadPoolTaskScheduler();
-        renewals.setDaemon(true);
-        renewals.initialize();
         RedisLockRegistry registry = new RedisLockRegistry(connections, "bench", LEASE_MILLIS);
         registry.setRedisLockType(type);
-        registry.setRenewalTaskScheduler(renewals);
+        if (renewing) {
+            renewals.setDaemon(true);
+            renewals.initialize();
+            registry.setRenewalTaskScheduler(renewals);
+        }
         return new SingleUse(Use.LOCK, name -> new Gate.OfJava(registry.obtain(name)), () -> {
             registry.destroy();
             renewals.shutdown();

@@ -13,9 +13,9 @@ public enum Subject {
     /** Without any server. */
     JAVA("java.util.concurrent", uri -> SingleUse.java()),
     REDISSON("Redisson", uri -> new RedissonLibrary(RedissonLibrary.client(uri), false)),
-    SPRING("Spring (pub/sub)", uri -> SpringLocks.spring(uri, RedisLockType.PUB_SUB_LOCK)),
+    SPRING("Spring (pub/sub)", uri -> SpringLocks.spring(uri, RedisLockType.PUB_SUB_LOCK, false)),
     /** The default mode of Spring Integration: a waiter retries every 100 ms. */
-    SPRING_SPIN("Spring (default)", uri -> SpringLocks.spring(uri, RedisLockType.SPIN_LOCK)),
+    SPRING_SPIN("Spring (default)", uri -> SpringLocks.spring(uri, RedisLockType.SPIN_LOCK, false)),
     SHEDLOCK("ShedLock", uri -> SpringLocks.shedLock(uri)),
     HOLDFAST("Holdfast", uri -> HoldfastLibrary.overLettuce(uri)),
     HOLDFAST_REDISSON("Holdfast/Redisson", uri -> HoldfastLibrary.overRedisson(uri)),
@@ -33,7 +33,8 @@ public enum Subject {
     /** Rate limiters only. */
     BUCKET4J("Bucket4j", uri -> SingleUse.bucket4j(uri)),
     /** {@code getFairLock}, which is FIFO like Holdfast's lock. */
-    REDISSON_FAIR("Redisson (fair)", uri -> new RedissonLibrary(RedissonLibrary.client(uri), true));
+    REDISSON_FAIR("Redisson (fair)", uri -> new RedissonLibrary(RedissonLibrary.client(uri), true)),
+    SPRING_RENEWING("Spring (renewing)", uri -> SpringLocks.spring(uri, RedisLockType.PUB_SUB_LOCK, true));
 
     private final String title;
     private final Function<String, Library> connect;

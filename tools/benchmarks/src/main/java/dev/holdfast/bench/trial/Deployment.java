@@ -16,7 +16,7 @@ record Deployment(String uri, List<LocalRedis> processes) implements AutoCloseab
 
     /**
      * The commands that the measured clients send. Redis also counts the commands inside scripts; these are all others,
-     * because both libraries access data only from scripts.
+     * because both libraries access data only from scripts. {@link Fleet} adds the one exception.
      */
     private static final Pattern SENT = Pattern.compile("(eval|fcall|script|[sp]?(un)?subscribe|ping|echo|hello|auth"
             + "|select|client|config|info|role|wait|cluster|asking|readonly|sentinel).*");

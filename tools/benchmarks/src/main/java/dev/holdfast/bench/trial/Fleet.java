@@ -146,19 +146,25 @@ public record Fleet(
         for (int index = 0; index < runs.size(); index++) {
             Run run = runs.get(index);
             Map<Integer, Reading> after = run.read();
+            // Redisson's unlock ends with a DEL outside its script, which the server counts like those inside.
+            int uncounted = run.subject != HOLDFAST && activity != Activity.SEMAPHORE ? 1 : 0;
             before.get(index).keySet().removeIf(size -> !activity.involves(size));
             before.get(index)
                     .forEach((size, first) -> curve.points()
                             .computeIfAbsent(size, point -> new LinkedHashMap<>())
-                            .put(run.subject.title(), cost(size, first, after.getOrDefault(size, first), background)));
+                            .put(
+                                    run.subject.title(),
+                                    cost(size, first, after.getOrDefault(size, first), background, uncounted)));
         }
     }
 
-    private static Sample cost(int clients, Reading before, Reading after, Sample background) {
+    /** @param uncounted the commands per hold that the readings lack */
+    private static Sample cost(int clients, Reading before, Reading after, Sample background, int uncounted) {
         Sample cost = after.ratesSince(before);
         cost.values().replaceAll((metric, value) -> Math.max(0, value - background.get(metric)));
         cost.with(Metric.CONNECTIONS, cost.get(Metric.CONNECTIONS) / clients);
         double holds = (after.holds - before.holds) / after.secondsSince(before);
+        cost.with(Metric.COMMAND_RATE, cost.get(Metric.COMMAND_RATE) + uncounted * holds);
         if (holds > 0) cost.with(Metric.THROUGHPUT, holds).with(Metric.PER_HOLD, cost.get(Metric.COMMAND_RATE) / holds);
         if (after.errors > before.errors) cost.with(Metric.ERRORS, (double) (after.errors - before.errors));
         return Sample.median(List.of(cost));

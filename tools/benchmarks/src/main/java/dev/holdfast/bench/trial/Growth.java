@@ -4,7 +4,9 @@ import static dev.holdfast.bench.subject.Subject.HOLDFAST;
 import static dev.holdfast.bench.subject.Subject.HOLDFAST_CLIENTS;
 import static dev.holdfast.bench.subject.Subject.LETTUCE;
 import static dev.holdfast.bench.subject.Subject.REDISSON;
+import static dev.holdfast.bench.subject.Subject.REDISSON_FAIR;
 import static dev.holdfast.bench.subject.Subject.SPRING;
+import static dev.holdfast.bench.subject.Subject.SPRING_SPIN;
 
 import dev.holdfast.bench.subject.Subject;
 import java.util.List;
@@ -47,9 +49,9 @@ public record Growth(String id, String title, String axis, List<Integer> points,
     public static List<Growth> all() {
         return List.of(
                 of("growth-own", "Threads with separate locks", "threads", THREADS)
-                        .by(Works::ownLocks, LETTUCE, REDISSON, SPRING, HOLDFAST),
+                        .by(Works::ownLocks, LETTUCE, REDISSON, SPRING, SPRING_SPIN, HOLDFAST),
                 of("growth-shared", "Threads of one JVM on one lock", "threads", THREADS)
-                        .by(Works::sharedLock, REDISSON, SPRING, HOLDFAST),
+                        .by(Works::sharedLock, REDISSON, REDISSON_FAIR, SPRING, SPRING_SPIN, HOLDFAST),
                 of("growth-jvms", "JVMs with one thread each, one lock", "JVMs", List.of(1, 2, 3, 4, 6, 8))
                         .by(jvms -> JvmTrials.contention(jvms, 1, 0), REDISSON, SPRING, HOLDFAST),
                 of("growth-names", "16 threads, each operation on a random one of many locks", "names", NAMES)

@@ -45,13 +45,15 @@ public final class JvmTrials {
     private record Competitors(List<ChildJvm> jvms, boolean warm, int threads, long heldMillis, TrialContext context)
             implements Trial {
 
-        /** Each first uses a lock of its own, and then all compete for one. */
+        /** Each first uses a lock of its own, and then all compete for one. A new client makes a warm JVM compile again. */
         @Override
         public void warmUp(Duration longest) throws Exception {
-            if (warm) return;
-            ask(jvms, jvm -> new Contention(context.name(), jvm, 1, 0, WARM_UP_MILLIS));
+            if (!warm) ask(jvms, jvm -> new Contention(context.name(), jvm, 1, 0, WARM_UP_MILLIS));
             String shared = context.name();
-            warmUpAll(jvms, longest, () -> jvm -> new Contention(shared, jvm, 1, 0, WARM_UP_MILLIS));
+            warmUpAll(
+                    jvms,
+                    longest.dividedBy(warm ? 3 : 1),
+                    () -> jvm -> new Contention(shared, jvm, 1, 0, WARM_UP_MILLIS));
         }
 
         @Override

@@ -30,7 +30,7 @@ public record RoundPlan(int warmups, Duration compiling, int rounds, Duration ti
 
     /** Each JVM holds a shared lock only some hundred times a second, and all compile at once. */
     RoundPlan forSeveralJvms() {
-        return compilingLonger(5);
+        return compilingLonger(8);
     }
 
     /** The time for one contender if it needs all of its warm-up. A round without a length counts as 2.5 s. */

@@ -203,7 +203,7 @@ public final class Works {
                         .expect(ratio(HOLDFAST, REDISSON, HEAP))
                         .plan(usual -> FEW),
                 Work.of("renewals", "Renewal of 50 000 held leases")
-                        .by(ClientTrials::renewals, REDISSON, SPRING, HOLDFAST, HOLDFAST_REDISSON)
+                        .by(ClientTrials::renewals, REDISSON, SPRING_RENEWING, HOLDFAST, HOLDFAST_REDISSON)
                         .expect(value(CLIENT_LOAD).atMost(5), value(SERVER_LOAD))
                         .plan(usual -> ONE_RENEWAL),
                 Work.of("quorum-5", "Acquiring a lock on a quorum of five servers, and on one server")

@@ -142,7 +142,7 @@ final class PagesTest {
                 .contains("""
                 ## Where Holdfast is behind
 
-                - Median hand-over between JVMs, +1 ms RTT: 50 % more than Redisson (fair)
+                - Median gap when the lock moves to another JVM, +1 ms RTT: 50 % more than Redisson (fair)
                 - Longest wait behind a waiter paused for 2 s: 1900 % more than Redisson
                 - Cold start, new JVM to first lock: 50 % more than Redisson
                 - Fleets, where Redisson costs less: Per hold, against Redisson (fair) (commands)
