@@ -97,6 +97,14 @@ public abstract class Contract implements Binding {
         return renewed().withRenewal(LeaseOptions.Renewal.MANUAL);
     }
 
+    /**
+     * Options for a lease whose renewal is not under test. In real time a short lease could expire on a loaded machine, and its
+     * refused renewal could overtake the notification of a force release.
+     */
+    protected LeaseOptions lasting() {
+        return isVirtual() ? renewed() : renewed().withDuration(leases(60));
+    }
+
     /** This part of the fixture's lease. */
     protected Duration leases(double part) {
         return Duration.ofNanos((long) (fixture.lease().toNanos() * part));

@@ -45,21 +45,21 @@ public abstract class DeadlockContract extends Contract {
     }
 
     private Callable<LockLease> lock(Peer peer, String name) {
-        return () -> peer.lock(name, renewed()).acquire();
+        return () -> peer.lock(name, lasting()).acquire();
     }
 
     private Callable<Lease> permits(Peer peer, int permits, int size) {
-        DistributedSemaphore semaphore = peer.semaphore(c, size, renewed());
+        DistributedSemaphore semaphore = peer.semaphore(c, size, lasting());
         return () -> semaphore.acquire(permits);
     }
 
     private Callable<Lease> read() {
-        DistributedReadWriteLock lock = peer().readWriteLock(c, renewed());
+        DistributedReadWriteLock lock = peer().readWriteLock(c, lasting());
         return () -> lock.readLock().acquire();
     }
 
     private Callable<Lease> write() {
-        DistributedReadWriteLock lock = peer().readWriteLock(c, renewed());
+        DistributedReadWriteLock lock = peer().readWriteLock(c, lasting());
         return () -> lock.writeLock().acquire();
     }
 

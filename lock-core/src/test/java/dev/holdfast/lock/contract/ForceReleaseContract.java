@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.holdfast.lock.DistributedReadWriteLock;
 import dev.holdfast.lock.LeaseLostException;
-import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.LockListener;
 import dev.holdfast.lock.LossCause;
@@ -49,7 +48,7 @@ public abstract class ForceReleaseContract extends Contract {
                 events.add(subject + " " + cause);
             }
         }));
-        LockLease old = holder.take(name, renewed());
+        LockLease old = holder.take(name, lasting());
         CompletionStage<LockLease> next = peer().lock(name, renewed()).acquireAsync();
         fixture.passes(leases(0.1));
         assertThat(forceRelease(Kind.LOCK)).isTrue();
@@ -116,7 +115,7 @@ public abstract class ForceReleaseContract extends Contract {
     @DisplayName("a force release repeated after a lost reply takes nothing from the next holder")
     void aRepeatedForceReleaseDoesNotAffectTheNextHolder() {
         Peer admin = peer();
-        LockLease old = peer().take(name, renewed());
+        LockLease old = peer().take(name, lasting());
         Holder seen =
                 await(admin.locks().inspector().holdersAsync(Kind.LOCK, name)).get(0);
         admin.wire().fault(Verb.REVOKE, Fault.LOST_REPLY);
@@ -176,7 +175,7 @@ public abstract class ForceReleaseContract extends Contract {
     @DisplayName("waiters of the client that lost the lock queue behind those of others, and are served")
     void waitersOfTheOldHoldersClientAreServed() {
         Peer holder = peer();
-        LockLease old = holder.take(name, renewed());
+        LockLease old = holder.take(name, lasting());
         CompletionStage<LockLease> local = holder.lock(name, renewed()).acquireAsync();
         CompletionStage<LockLease> remote = peer().lock(name, renewed()).acquireAsync();
         fixture.passes(leases(0.1));
@@ -208,7 +207,7 @@ public abstract class ForceReleaseContract extends Contract {
 
     @Test
     void oneHolderOfPermitsLosesThemAndTheOthersContinue() {
-        PermitLease one = await(peer().semaphore(name, 3, renewed()).acquireAsync(2));
+        PermitLease one = await(peer().semaphore(name, 3, lasting()).acquireAsync(2));
         PermitLease two = await(peer().semaphore(name, 3, renewed()).acquireAsync(1));
         CompletionStage<PermitLease> next = peer().semaphore(name, 3, renewed()).acquireAsync(2);
         Inspector inspector = inspector();
@@ -227,10 +226,8 @@ public abstract class ForceReleaseContract extends Contract {
 
     @Test
     void allPermitsCanBeForceReleased() {
-        // No renewal may overtake the notification.
-        LeaseOptions options = manual().withDuration(leases(30));
-        PermitLease one = await(peer().semaphore(name, 3, options).acquireAsync(2));
-        PermitLease two = await(peer().semaphore(name, 3, options).acquireAsync(1));
+        PermitLease one = await(peer().semaphore(name, 3, lasting()).acquireAsync(2));
+        PermitLease two = await(peer().semaphore(name, 3, lasting()).acquireAsync(1));
         assertThat(forceRelease(Kind.SEMAPHORE)).isTrue();
         assertThat(await(one.whenLost())).isEqualTo(LossCause.REVOKED);
         assertThat(await(two.whenLost())).isEqualTo(LossCause.REVOKED);
@@ -263,6 +260,6 @@ public abstract class ForceReleaseContract extends Contract {
     }
 
     private DistributedReadWriteLock both() {
-        return peer().readWriteLock(name, renewed());
+        return peer().readWriteLock(name, lasting());
     }
 }

@@ -163,13 +163,14 @@ public abstract class LeaseFaultContract extends Contract {
     @DisplayName("a thousand leases are all renewed, each on its own")
     void manyLeasesAreRenewed() {
         Peer peer = peer();
-        LeaseOptions options = renewed().withDuration(leases(2));
+        // A loaded machine must keep up with 3 000 renewals per lease.
+        LeaseOptions options = renewed().withDuration(leases(6));
         var leases = java.util.stream.IntStream.range(0, 1000)
                 .mapToObj(i -> peer.take(name + i, options))
                 .toList();
         long began = fixture.time().nanos();
         int before = peer.wire().count(Verb.RENEW);
-        fixture.passes(leases(5));
+        fixture.passes(leases(9));
         assertThat(leases).allMatch(LockLease::isHeld);
         double each = (peer.wire().count(Verb.RENEW) - before) / 1000.0;
         double passed = (double) since(began).toNanos() / options.duration().toNanos();

@@ -108,7 +108,9 @@ class RedisOnDiskTest extends DurabilityContract {
                             refusal -> assertThat(refusal.isTransient()).isFalse())
                     .hasMessageContaining("WAITAOF")
                     .hasMessageContaining("appendonly");
-            assertThat(got(client.lock(name).tryAcquireAsync())).isPresent();
+            // The grant is released in the background; its lease of 30 s would outlast this wait.
+            assertThat(got(client.lock(name).tryAcquireAsync(Duration.ofSeconds(20))))
+                    .isPresent();
         }
     }
 }
