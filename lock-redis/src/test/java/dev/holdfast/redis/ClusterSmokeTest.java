@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,11 +28,17 @@ import org.junit.jupiter.params.provider.EnumSource;
 @SuppressWarnings("try") // permits that only have to be held
 class ClusterSmokeTest {
 
-    private static final ClusterServers CLUSTER = ClusterServers.start(3, 0);
+    private static ClusterServers cluster;
+
+    /** In a static initializer, the skip on Redis 6.2 would be an error. */
+    @BeforeAll
+    static void start() {
+        cluster = ClusterServers.start(3, 0);
+    }
 
     @AfterAll
     static void stop() {
-        CLUSTER.close();
+        if (cluster != null) cluster.close();
     }
 
     @ParameterizedTest
@@ -42,7 +49,7 @@ class ClusterSmokeTest {
             List<RedisServer> used = new ArrayList<>();
             for (int i = 0; i < 12; i++) {
                 String name = "job:" + library + i;
-                used.add(CLUSTER.primaryOf(Keys.of(name, "lock")));
+                used.add(cluster.primaryOf(Keys.of(name, "lock")));
                 try (LockLease held = one.locks.lock(name).acquire()) {
                     CompletableFuture<LockLease> next =
                             other.locks.lock(name).acquireAsync().toCompletableFuture();
@@ -74,7 +81,7 @@ class ClusterSmokeTest {
     @Test
     @DisplayName("servers see the same slots, for all keys of a name")
     void serversSeeTheSameSlots() {
-        RedisServer any = CLUSTER.servers().get(0);
+        RedisServer any = cluster.servers().get(0);
         for (String name : List.of(
                 "a", "{", "}", "{}", "a{b}c", "}{", "%", "a:b:c", "\u00e4\u4e2d\ud83d\ude00", "x".repeat(512))) {
             for (String kind : List.of("lock", "fence", "queue")) {
@@ -93,7 +100,7 @@ class ClusterSmokeTest {
         private final Locks locks;
 
         Client(ClientLibrary library) {
-            transport = library.shared(CLUSTER.uri()).transport();
+            transport = library.shared(cluster.uri()).transport();
             locks = Locks.on(RedisLeaseStore.over(transport));
         }
 

@@ -38,7 +38,8 @@ public abstract class NounContract implements CounterBinding {
     final void closeFixture() throws Exception {
         threads.shutdownNow();
         for (int i = opened.size() - 1; i >= 0; i--) opened.get(i).close();
-        fixture.close();
+        // Null if the test was skipped because the server cannot provide the fixture.
+        if (fixture != null) fixture.close();
     }
 
     /** As another process would open it. */

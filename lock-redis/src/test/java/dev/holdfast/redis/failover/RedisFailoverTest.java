@@ -164,6 +164,7 @@ class RedisFailoverTest {
     @Test
     @DisplayName("an old primary that was not demoted and still answers is left as soon as the new one is known")
     void anOldPrimaryThatStillAnswersIsNotUsed() throws Exception {
+        assumeTrue(!RedisServer.isOlderThanSeven(), "the ACL of Redis 6.2 cannot deny a subcommand");
         Locks locks = client();
         locks.lock("warm").acquire().close();
         RedisServer old = servers.primary();

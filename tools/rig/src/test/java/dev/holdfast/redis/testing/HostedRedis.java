@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
+import org.opentest4j.TestAbortedException;
 
 /**
  * Redis as it can be rented: a server of one's own that behaves as the pages of a service describe it. What it refuses is
@@ -71,6 +72,8 @@ public final class HostedRedis implements AutoCloseable {
 
     /** Starts a server that behaves like this service. */
     public static HostedRedis start(Service service) {
+        if (service == Service.SERVERLESS && RedisServer.isOlderThanSeven())
+            throw new TestAbortedException("the ACL of Redis 6.2 cannot deny a subcommand");
         List<String> settings = new ArrayList<>(List.of("--maxmemory-policy", "volatile-lru"));
         settings.addAll(service.settings);
         RedisServer server = RedisServer.start(settings.toArray(String[]::new));

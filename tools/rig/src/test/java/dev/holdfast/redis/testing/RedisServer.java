@@ -97,7 +97,7 @@ public final class RedisServer extends LocalRedis {
     }
 
     /** Whether the chosen server is Redis 6, which lacks some settings. */
-    static boolean isOlderThanSeven() {
+    public static boolean isOlderThanSeven() {
         String choice = choice();
         return choice.startsWith(PROGRAM)
                 ? Binary.major(Path.of(choice.substring(PROGRAM.length()))) < 7
