@@ -32,8 +32,9 @@ public final class ReadWriteExample {
             out.println("prices written under token " + writing.fencingToken());
             try (LockLease reading = there.downgrade(writing)) {
                 out.println("read back with nobody in between: " + reading.isHeld());
-                out.println(
-                        "others read as well: " + here.readLock().tryAcquire().isPresent());
+                try (LockLease another = here.readLock().acquire()) {
+                    out.println("others read as well: " + another.isHeld());
+                }
             }
         }
     }
