@@ -163,7 +163,7 @@ public abstract class LeaseFaultContract extends Contract {
     @DisplayName("a thousand leases are all renewed, each on its own")
     void manyLeasesAreRenewed() {
         Peer peer = peer();
-        // A loaded machine must keep up with 3 000 renewals per lease.
+        // A loaded machine must keep up with 3 000 renewals per TTL.
         LeaseOptions options = renewed().withDuration(leases(6));
         var leases = java.util.stream.IntStream.range(0, 1000)
                 .mapToObj(i -> peer.take(name + i, options))
