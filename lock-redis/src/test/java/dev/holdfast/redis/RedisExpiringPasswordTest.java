@@ -83,8 +83,11 @@ class RedisExpiringPasswordTest {
             assertThat(lease.isHeld()).isTrue();
             // By the older protocol a connection ends its subscriptions for a moment.
             assertThat(gaps.get() > 0).as("gaps are told").isEqualTo(ClientLibrary.chosen() != ClientLibrary.LETTUCE);
-            server.publish("news", "hello");
-            assertThat(messages.tryAcquire(20, TimeUnit.SECONDS)).isTrue();
+            // A single message could fall into such a gap.
+            Awaitility.await().atMost(20, TimeUnit.SECONDS).until(() -> {
+                server.publish("news", "hello");
+                return messages.tryAcquire();
+            });
             lease.close();
         }
     }

@@ -57,23 +57,20 @@ public abstract class ClosingContract extends Contract {
         AtomicReference<Thread> thread = new AtomicReference<>();
         List<Lease> leases = call(() -> {
                     thread.set(Thread.currentThread());
-                    return takeAllHere(locks);
+                    return takeAllHere(locks, lasting());
                 })
                 .get();
         thread.get().join();
         return leases;
     }
 
-    private List<Lease> takeAllHere(Locks locks) throws InterruptedException {
+    private List<Lease> takeAllHere(Locks locks, LeaseOptions options) throws InterruptedException {
         return List.of(
-                locks.lock(name, renewed()).acquire(),
-                locks.semaphore(name, 3).withOptions(renewed()).acquire(2),
-                locks.readWriteLock(name).withOptions(renewed()).writeLock().acquire(),
-                locks.readWriteLock(name + "2")
-                        .withOptions(renewed())
-                        .readLock()
-                        .acquire(),
-                locks.all(name + "3", name + "4").withOptions(renewed()).acquire());
+                locks.lock(name, options).acquire(),
+                locks.semaphore(name, 3).withOptions(options).acquire(2),
+                locks.readWriteLock(name).withOptions(options).writeLock().acquire(),
+                locks.readWriteLock(name + "2").withOptions(options).readLock().acquire(),
+                locks.all(name + "3", name + "4").withOptions(options).acquire());
     }
 
     private void close(Peer peer) throws Exception {
@@ -88,7 +85,7 @@ public abstract class ClosingContract extends Contract {
     @ValueSource(booleans = {true, false})
     void whatTheClosingThreadOrAnEndedThreadAcquiredIsReleasedBeforeCloseReturns(boolean ended) throws Exception {
         Peer peer = peer();
-        List<Lease> leases = ended ? takeAllOnAnEndedThread(peer) : takeAllHere(peer.locks());
+        List<Lease> leases = ended ? takeAllOnAnEndedThread(peer) : takeAllHere(peer.locks(), lasting());
         Peer next = peer();
         List<CompletionStage<? extends Lease>> waiters = askForAll(next.locks());
         assertThat(isDone(waiters.get(0))).isFalse();
@@ -107,7 +104,7 @@ public abstract class ClosingContract extends Contract {
     @ValueSource(booleans = {true, false})
     void whatAnotherThreadMayBeUsingIsLeftToItsTtl(boolean asynchronous) throws Exception {
         Peer peer = peer(settings -> settings.patience(Duration.ofMillis(100)));
-        List<Lease> leases = asynchronous ? takeAll(peer) : takeAllHere(peer.locks());
+        List<Lease> leases = asynchronous ? takeAll(peer) : takeAllHere(peer.locks(), renewed());
         if (asynchronous) peer.locks().close();
         else close(peer);
         for (Lease each : leases) assertThat(await(each.whenLost())).isEqualTo(LossCause.REVOKED);
@@ -119,7 +116,7 @@ public abstract class ClosingContract extends Contract {
     @Test
     void closeWaitsForTheReleaseOfAHolderThatIsStillWorking() throws Exception {
         Peer peer = peer();
-        List<Lease> leases = takeAllHere(peer.locks());
+        List<Lease> leases = takeAllHere(peer.locks(), lasting());
         Call<Integer> closing = call(() -> {
             peer.locks().close();
             return peer.wire().count(Verb.LEAVE);
@@ -261,7 +258,7 @@ public abstract class ClosingContract extends Contract {
     @DisplayName("a store that does not answer neither keeps close from returning nor leaves anything running")
     void closeReturnsThoughTheStoreDoesNotAnswer(Fault fault) throws Exception {
         Peer peer = peer(settings -> settings.patience(Duration.ofMillis(100)));
-        List<Lease> leases = takeAllHere(peer.locks());
+        List<Lease> leases = takeAllHere(peer.locks(), renewed());
         peer.wire().fault(fault);
         peer.locks().close();
         assertThat(leases).noneMatch(Lease::isHeld);

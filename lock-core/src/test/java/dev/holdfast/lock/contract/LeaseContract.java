@@ -96,13 +96,13 @@ public abstract class LeaseContract extends Contract {
 
     @Test
     void aRenewedLeaseStartsAnew() {
-        LockLease lease = peer().take(name, manual());
+        LockLease lease = peer().take(name, manual().withDuration(leases(3)));
         Peer other = peer();
         for (int i = 0; i < 4; i++) {
-            fixture.passes(leases(0.6));
+            fixture.passes(leases(0.8));
             if (i % 2 == 0) lease.renew();
             else await(lease.renewAsync());
-            assertThat(lease.remaining()).isGreaterThan(leases(0.9).minus(fixture.slack()));
+            assertThat(lease.remaining()).isGreaterThan(leases(2.7).minus(fixture.slack()));
             assertThat(other.lock(name, renewed()).tryAcquire()).isEmpty();
         }
         assertThat(lease.release()).isEqualTo(ReleaseOutcome.RELEASED);

@@ -60,7 +60,7 @@ public abstract class LeaseFaultContract extends Contract {
         suspended.wire().deaf(true);
         first.close();
         fixture.passes(leases(1.5));
-        LockLease next = await(peer().lock(name, renewed()).acquireAsync());
+        LockLease next = await(peer().lock(name, lasting()).acquireAsync());
         suspended.wire().deaf(false);
         suspended.clock().resume();
         fixture.during(leases(0.5), "the successor holds alone", () -> next.isHeld() && !isDone(waiter));

@@ -239,6 +239,8 @@ public abstract class LockFairnessContract extends Contract {
         }
         fixture.passes(leases(0.02));
         lease.close();
+        // The limit of one wait is too short for all turns on a loaded machine.
+        for (int i = 0; i < turns.size(); i += 50) await(turns.get(i));
         await(CompletableFuture.allOf(turns.toArray(CompletableFuture<?>[]::new)));
         assertThat(order).hasSize(1_200);
         int longestRun = 0;

@@ -23,7 +23,7 @@ public abstract class YieldRequestContract extends WatcherContract {
     @DisplayName("the holder receives a release request once, and after its release a waiter acquires")
     void aHolderCanReleaseOnRequest() {
         List<String> events = new CopyOnWriteArrayList<>();
-        LockLease lease = listened(events).take(name, renewed());
+        LockLease lease = listened(events).take(name, lasting());
         List<String> asked = new CopyOnWriteArrayList<>();
         lease.whenReleaseRequested().thenAccept(by -> {
             asked.add(by);
@@ -51,7 +51,7 @@ public abstract class YieldRequestContract extends WatcherContract {
     @Test
     void aHolderCanIgnoreARequestAndReceivesItOnce() {
         List<String> events = new CopyOnWriteArrayList<>();
-        LockLease lease = listened(events).take(name, renewed());
+        LockLease lease = listened(events).take(name, lasting());
         Inspector inspector = watcher().locks().inspector();
         await(inspector.requestReleaseAsync(Kind.LOCK, name, "anna"));
         assertThat(await(lease.whenReleaseRequested())).isEqualTo("anna");
@@ -66,9 +66,9 @@ public abstract class YieldRequestContract extends WatcherContract {
     @Test
     void allHoldersOfPermitsReceiveARequestAndNoOtherHolder() {
         Peer peer = peer();
-        PermitLease one = await(peer.semaphore(name, 3, renewed()).acquireAsync(1));
-        PermitLease two = await(peer().semaphore(name, 3, renewed()).acquireAsync(2));
-        Lease other = peer.take(name, renewed());
+        PermitLease one = await(peer.semaphore(name, 3, lasting()).acquireAsync(1));
+        PermitLease two = await(peer().semaphore(name, 3, lasting()).acquireAsync(2));
+        Lease other = peer.take(name, lasting());
         await(watcher().locks().inspector().requestReleaseAsync(Kind.SEMAPHORE, name, "anna"));
         assertThat(await(one.whenReleaseRequested())).isEqualTo("anna");
         assertThat(await(two.whenReleaseRequested())).isEqualTo("anna");
