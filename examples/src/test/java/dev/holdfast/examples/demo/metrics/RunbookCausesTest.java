@@ -110,7 +110,7 @@ final class RunbookCausesTest {
                 cause("no candidate reaches Redis", RunbookCausesTest::electionWithoutRedis, NO_LEADER),
                 cause("the leader's task fails", RunbookCausesTest::failingLeader, NO_LEADER),
                 cause("a stranger holds the election's lock", RunbookCausesTest::strangerLeads, NO_LEADER),
-                cause("no reply for a whole lease", lost(3, in -> in.redis.freeze()), EXPIRED, RENEWAL_FAILING),
+                cause("no reply for a whole lease", lost(9, in -> in.redis.freeze()), EXPIRED, RENEWAL_FAILING),
                 cause("a lease is dropped", RunbookCausesTest::dropped, ABANDONED, EXPIRED),
                 cause("the maximum hold is exceeded", RunbookCausesTest::heldTooLong, EXPIRED),
                 cause("a failover to a replica that lagged", RunbookCausesTest::failover, FORGOTTEN),
@@ -398,7 +398,7 @@ final class RunbookCausesTest {
     }
 
     private static Recording longScript(Incident in) throws Exception {
-        in.hold(in.connect(), 3);
+        in.hold(in.connect(), 9);
         in.send("CONFIG SET busy-reply-threshold 10\r\nEVAL \"while true do end\" 0");
         return in.once("holdfast_lock_renewal_failures_total");
     }
