@@ -68,6 +68,11 @@ public abstract class SequencerContract extends NounContract {
         return join(sequencer.offerAsync(number, "event " + number));
     }
 
+    /** The store learns of a handled event only after its handler has returned. */
+    private void awaitExpected(Sequencer<String> sequencer, long number) {
+        await(() -> join(sequencer.expectedAsync()) == number);
+    }
+
     @Test
     void eventsInOrderAreHandledAtOnce() {
         Sequencer<String> sequencer = sequencer();
@@ -105,7 +110,7 @@ public abstract class SequencerContract extends NounContract {
         assertThat(offer(one, 2)).isEqualTo(Offered.BUFFERED);
         assertThat(join(other.offerAsync(2, "another"))).isEqualTo(Offered.BUFFERED);
         offer(other, 1);
-        await(() -> handed.size() == 2);
+        awaitExpected(one, 3);
         for (long number : new long[] {1, 2, 0}) assertThat(offer(one, number)).isEqualTo(Offered.DUPLICATE);
         assertThat(handed).extracting(Handed::event).containsExactly("event 1", "event 2");
     }
@@ -124,8 +129,8 @@ public abstract class SequencerContract extends NounContract {
         }
         assertThatThrownBy(() -> offer(sequencer, 10)).hasCauseInstanceOf(GapTooLargeException.class);
         for (int i = 0; i < 9; i++) offer(sequencer, i);
-        await(() -> handed.size() == 10);
-        assertThat(sequencer.expected()).isEqualTo(10);
+        awaitExpected(sequencer, 10);
+        assertThat(handed).hasSize(10);
         assertThat(offer(sequencer, 10)).isEqualTo(Offered.HANDED_ON);
     }
 
@@ -199,7 +204,8 @@ public abstract class SequencerContract extends NounContract {
     @Test
     void aLongHandlerCallIsNotTakenOver() {
         CountDownLatch hold = new CountDownLatch(1);
-        Sequencer<String> slow = sequencer(OPTIONS, event -> {
+        Duration lease = Duration.ofSeconds(1);
+        Sequencer<String> slow = sequencer(OPTIONS.withLease(lease), event -> {
             handed.add(event);
             hold.await();
         });
@@ -207,7 +213,7 @@ public abstract class SequencerContract extends NounContract {
         await(() -> handed.size() == 1);
         Sequencer<String> other = sequencer();
         assertThat(offer(other, 2)).isEqualTo(Offered.BUFFERED);
-        pass(LEASE.multipliedBy(3));
+        pass(lease.multipliedBy(2));
         assertThat(numbers()).containsExactly(1L);
         assertThat(first.toCompletableFuture()).isNotDone();
         hold.countDown();
@@ -221,7 +227,7 @@ public abstract class SequencerContract extends NounContract {
         Sequencer<String> sequencer = sequencer();
         for (long number : new long[] {2, 4, 5}) offer(sequencer, number);
         assertThat(sequencer.skipTo(4)).isEqualTo(4);
-        await(() -> handed.size() == 2);
+        awaitExpected(sequencer, 6);
         assertThat(numbers()).containsExactly(4L, 5L);
         assertThat(offer(sequencer, 2)).isEqualTo(Offered.DUPLICATE);
         assertThat(join(sequencer.skipToAsync(3))).isEqualTo(6);
@@ -483,9 +489,8 @@ public abstract class SequencerContract extends NounContract {
         sequencer().forget();
         assertThat(offer(one, 2)).isEqualTo(Offered.BUFFERED);
         assertThat(offer(one, 1)).isEqualTo(Offered.HANDED_ON);
-        await(() -> handed.size() == 5);
+        awaitExpected(one, 3);
         assertThat(numbers()).containsExactly(1L, 2L, 3L, 1L, 2L);
-        assertThat(join(one.expectedAsync())).isEqualTo(3);
     }
 
     @Test
@@ -531,7 +536,7 @@ public abstract class SequencerContract extends NounContract {
         }));
         assertThat(offer(sequencer, 1)).isEqualTo(Offered.BUFFERED);
         away.set(false);
-        await(() -> join(sequencer.expectedAsync()) == 2);
+        awaitExpected(sequencer, 2);
         assertThat(offer(sequencer, 2)).isEqualTo(Offered.HANDED_ON);
         assertThat(numbers()).containsExactly(1L, 2L);
     }
