@@ -82,10 +82,10 @@ class OwnClientTest {
 
     @Test
     void nothingIsNeededInMemory() throws InterruptedException {
-        LeaseOptions brief = LeaseOptions.defaults().withDuration(Duration.ofMillis(200));
+        LeaseOptions options = LeaseOptions.defaults().withDuration(Duration.ofSeconds(20));
         try (Holdfast one = Holdfast.inMemory();
                 Holdfast other = Holdfast.inMemory()) {
-            LockLease lease = one.lock("a", brief).acquire();
+            LockLease lease = one.lock("a", options).acquire();
             assertThat(one.lock("a").tryAcquire()).isEmpty();
             assertThat(other.lock("a").tryAcquire()).isPresent();
             lease.close();

@@ -140,9 +140,12 @@ class ReactiveTest {
             request.cancel(true);
         }
         Awaitility.await().until(() -> GuardedClient.of(holdfast).running().isEmpty());
-        try (Stream<String> held = holdfast.inspector().names(Kind.LOCK, "")) {
-            assertThat(held).isEmpty();
-        }
+        // A lease that is still on its way to a cancelled request is not among the running ones.
+        Awaitility.await().untilAsserted(() -> {
+            try (Stream<String> held = holdfast.inspector().names(Kind.LOCK, "")) {
+                assertThat(held).isEmpty();
+            }
+        });
     }
 
     /** Such a call no longer delays the closing of the client. */

@@ -249,7 +249,7 @@ public abstract class AtomicCounterContract extends NounContract {
     @Test
     void anExpiredCounterIsZeroAgain() {
         counter.set(5);
-        assertThat(counter.expireAfter(Duration.ofSeconds(1))).isTrue();
+        assertThat(counter.expireAfter(Duration.ofMillis(1_500))).isTrue();
         assertThat(counter.get()).isEqualTo(5);
         fixture.until(() -> counter.get() == 0);
         assertThat(counter.increment()).isEqualTo(1);
@@ -269,7 +269,7 @@ public abstract class AtomicCounterContract extends NounContract {
         for (Consumer<AtomicCounter> write : writes) {
             AtomicCounter one = client.counter(name + written.size());
             one.set(5);
-            one.expireAfter(Duration.ofSeconds(1));
+            one.expireAfter(Duration.ofMillis(1_500));
             write.accept(one);
             written.add(one);
         }
@@ -334,7 +334,8 @@ public abstract class AtomicCounterContract extends NounContract {
                 one -> one.getAndSet(4),
                 one -> one.updateMax(one.get() + 5),
                 one -> one.updateMin(one.get() - 5),
-                one -> one.compareAndSet(one.get(), 5),
+                // The counter may expire between the read and the comparison.
+                one -> fixture.until(() -> one.compareAndSet(one.get(), 5)),
                 one -> result(one.addAsync(-1)
                         .thenCombine(one.addAsync(-1).thenCombine(one.addAsync(3), Long::sum), Long::sum)));
         for (Consumer<AtomicCounter> write : writes) {

@@ -127,9 +127,9 @@ public abstract class CounterStoreContract extends NounContract {
 
     @Test
     void aSessionIsForgottenAfterItsRetention() {
-        Duration retention = Duration.ofMillis(200);
-        openSession("a", retention);
-        Ticket ticket = new Ticket("a", 1, retention);
+        // The session must last until the first request, whose retention applies from then on.
+        openSession("a", RETENTION);
+        Ticket ticket = new Ticket("a", 1, Duration.ofMillis(200));
         assertThat(apply(Operation.Add.of(1), ticket)).isEqualTo(new Answer.Done(1, true));
         fixture.until(() -> apply(Operation.Add.of(1), ticket).equals(new Answer.UnknownSession()));
         assertThat(apply(new Operation.Get())).isEqualTo(new Answer.Done(1, true));

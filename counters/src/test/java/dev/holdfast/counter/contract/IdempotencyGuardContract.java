@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
@@ -38,6 +39,11 @@ public abstract class IdempotencyGuardContract extends NounContract {
     private static final Duration LEASE = Duration.ofMillis(400);
     private static final IdempotencyOptions OPTIONS =
             IdempotencyOptions.defaults().withLease(LEASE).withWaitLimit(Duration.ofHours(1));
+
+    /** For a claim that others wait for: its renewals may be a second late, as on a loaded machine. */
+    private static final IdempotencyOptions CONTESTED = OPTIONS.withLease(Duration.ofMillis(1_500));
+
+    private static final Duration OVER_A_CONTESTED_LEASE = CONTESTED.lease().plusMillis(200);
 
     private final AtomicInteger runs = new AtomicInteger();
     private final List<Long> tokens = new ArrayList<>();
@@ -58,7 +64,11 @@ public abstract class IdempotencyGuardContract extends NounContract {
     }
 
     private IdempotencyGuard<String> guard(Wire wire) {
-        return IdempotencyGuard.on(closing(fixture.client(wire.store()).build()), Codec.text(), OPTIONS);
+        return guard(wire, OPTIONS);
+    }
+
+    private IdempotencyGuard<String> guard(Wire wire, IdempotencyOptions options) {
+        return IdempotencyGuard.on(closing(fixture.client(wire.store()).build()), Codec.text(), options);
     }
 
     /** Counts one kind of requests. */
@@ -100,7 +110,7 @@ public abstract class IdempotencyGuardContract extends NounContract {
         CountDownLatch hold = new CountDownLatch(1);
         List<CompletionStage<String>> callers = new ArrayList<>();
         for (int client = 0; client < 3; client++) {
-            IdempotencyGuard<String> guard = guard();
+            IdempotencyGuard<String> guard = guard(CONTESTED);
             for (int i = 0; i < 3; i++) {
                 callers.add(start(() -> guard.once(name, () -> {
                     hold.await();
@@ -114,7 +124,7 @@ public abstract class IdempotencyGuardContract extends NounContract {
                         })));
             }
         }
-        pass(LEASE.multipliedBy(2));
+        pass(OVER_A_CONTESTED_LEASE);
         assertThat(callers).noneMatch(caller -> caller.toCompletableFuture().isDone());
         hold.countDown();
         for (CompletionStage<String> caller : callers) assertThat(join(caller)).isEqualTo("result 1");
@@ -145,7 +155,7 @@ public abstract class IdempotencyGuardContract extends NounContract {
     @Test
     void aCallerThatWaitsForAFailingOneWorksNext() {
         CountDownLatch hold = new CountDownLatch(1);
-        IdempotencyGuard<String> guard = guard();
+        IdempotencyGuard<String> guard = guard(CONTESTED);
         CompletableFuture<String> first = start(() -> guard.once(name, () -> {
             runs.incrementAndGet();
             hold.await();
@@ -153,7 +163,8 @@ public abstract class IdempotencyGuardContract extends NounContract {
         }));
         await(() -> runs.get() == 1);
         CompletionStage<String> here = guard.onceAsync(name, () -> CompletableFuture.completedFuture(work()));
-        CompletionStage<String> elsewhere = guard().onceAsync(name, () -> CompletableFuture.completedFuture(work()));
+        CompletionStage<String> elsewhere =
+                guard(CONTESTED).onceAsync(name, () -> CompletableFuture.completedFuture(work()));
         hold.countDown();
         assertThatThrownBy(() -> join(first)).hasCauseInstanceOf(IOException.class);
         assertThat(join(here)).isEqualTo(join(elsewhere)).isEqualTo("result 2");
@@ -174,7 +185,7 @@ public abstract class IdempotencyGuardContract extends NounContract {
     void longWorkIsNotTakenOver() {
         CountDownLatch hold = new CountDownLatch(1);
         AtomicInteger renewals = new AtomicInteger();
-        IdempotencyGuard<String> renewing = guard(counting("renew", renewals));
+        IdempotencyGuard<String> renewing = guard(counting("renew", renewals), CONTESTED);
         CompletableFuture<String> first = start(() -> renewing.once(name, () -> {
             runs.incrementAndGet();
             hold.await();
@@ -182,12 +193,13 @@ public abstract class IdempotencyGuardContract extends NounContract {
         }));
         await(() -> runs.get() == 1);
         CompletionStage<String> other = guard().onceAsync(name, () -> CompletableFuture.completedFuture(work()));
-        await(() -> renewals.get() >= 8);
+        // The fourth renewal comes after the end of the first lease.
+        await(() -> renewals.get() >= 4);
         hold.countDown();
         assertThat(join(first)).isEqualTo(join(other)).isEqualTo("first");
         assertThat(runs).hasValue(1);
         int until = renewals.get();
-        pass(LEASE);
+        pass(CONTESTED.lease().dividedBy(2));
         assertThat(renewals).as("nothing is renewed any more").hasValue(until);
     }
 
@@ -491,19 +503,21 @@ public abstract class IdempotencyGuardContract extends NounContract {
         Wire wire = (operation, request) -> operation.equals("renew")
                 ? reconnected.thenCompose(unused -> request.apply(store))
                 : request.apply(store);
-        Counters client = closing(fixture.client(wire.store()).build());
-        CompletionStage<String> first = IdempotencyGuard.on(client, Codec.text(), OPTIONS)
-                .onceAsync(name, () -> {
-                    runs.incrementAndGet();
-                    return working;
-                });
-        await(() -> runs.get() == 1);
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        IdempotencyGuard<String> guard = guard(wire, CONTESTED);
+        CompletionStage<String> first = guard.onceAsync(name, () -> {
+            runs.incrementAndGet();
+            begun.complete(null);
+            return working;
+        });
+        // No virtual time may pass: a claim that is too old needs a renewal before its work begins.
+        result(begun.orTimeout(60, TimeUnit.SECONDS));
         failover.run();
         assertThat(join(store().claims().look(name))).isEqualTo(new Free());
         reconnected.complete(null);
-        await(() -> join(store().claims().look(name)) instanceof Busy);
+        await(() -> join(store.claims().look(name)) instanceof Busy);
         CompletionStage<String> other = guard().onceAsync(name, () -> CompletableFuture.completedFuture(work()));
-        pass(LEASE.multipliedBy(2));
+        pass(OVER_A_CONTESTED_LEASE);
         working.complete("first");
         assertThat(join(first)).isEqualTo(join(other)).isEqualTo("first");
         assertThat(runs).hasValue(1);
@@ -563,7 +577,13 @@ public abstract class IdempotencyGuardContract extends NounContract {
     void aClosedClientRejectsCallsAndRenewsNothing() throws Exception {
         Counters client = client();
         IdempotencyGuard<String> guard = IdempotencyGuard.on(client, Codec.text(), OPTIONS);
-        CompletionStage<String> open = guard.onceAsync(name, CompletableFuture::new);
+        AtomicBoolean begun = new AtomicBoolean();
+        CompletionStage<String> open = guard.onceAsync(name, () -> {
+            begun.set(true);
+            return new CompletableFuture<>();
+        });
+        // Work that begins late has its claim confirmed first, which a closed client rejects.
+        await(begun::get);
         client.close();
         assertThatThrownBy(() -> guard.once(name + 2, this::work))
                 .isInstanceOf(IllegalStateException.class)

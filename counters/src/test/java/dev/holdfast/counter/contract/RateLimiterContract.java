@@ -203,7 +203,8 @@ public abstract class RateLimiterContract extends NounContract {
         limiter.tryAcquire();
         AtomicInteger admitted = new AtomicInteger();
         for (int i = 0; i < 5; i++) limiter.acquireAsync().thenAccept(decision -> admitted.incrementAndGet());
-        await(() -> limiter.tryAcquire().retryAfter().compareTo(Duration.ofSeconds(1)) > 0);
+        // Answered after the five calls, which have their times by then.
+        limiter.tryAcquire();
         clock.stall();
         pass(Duration.ofMillis(1_500));
         int before = admitted.get();

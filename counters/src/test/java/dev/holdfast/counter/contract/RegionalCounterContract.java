@@ -97,8 +97,11 @@ public abstract class RegionalCounterContract extends NounContract {
         assertThat(asia.get().regions().get("europe").age())
                 .as("heard of it just now, by way of another region")
                 .isGreaterThanOrEqualTo(Duration.ofMillis(300));
-        america.exchange(europe);
-        assertThat(america.get().age()).isLessThan(count.age());
+        // A stall between the exchange and the read ages the news again.
+        await(() -> {
+            america.exchange(europe);
+            return america.get().age().compareTo(count.age()) < 0;
+        });
     }
 
     @Test

@@ -145,7 +145,8 @@ public abstract class ReservationContract extends NounContract {
         Reservation one = result(stock.reserveAsync(4)).orElseThrow();
         assertThat(result(one.renewAsync())).isTrue();
         assertThat(result(one.commitAsync())).isEqualTo(Settlement.COMMITTED);
-        Reservation other = result(stock.reserveAsync(6, SHORT)).orElseThrow();
+        Duration lease = Duration.ofMinutes(1);
+        Reservation other = result(stock.reserveAsync(6, lease)).orElseThrow();
         assertThat(result(stock.reserveAsync(1))).isEmpty();
         assertThat(result(other.cancelAsync())).isEqualTo(Settlement.CANCELLED);
         assertThat(stock.get()).isEqualTo(6);

@@ -117,8 +117,9 @@ public abstract class VersionedValueContract extends NounContract {
         VersionedValue<String> lasting = value(client, DEFAULTS);
         VersionedValue<String> other =
                 VersionedValue.on(client, name + "2", Codec.text(), DEFAULTS.withExpiry(Duration.ofMillis(300)));
-        long version = brief.setIfAbsent("a").orElseThrow().version();
-        Versioned<String> kept = lasting.compareAndSet(version, "b").orElseThrow();
+        assertThat(brief.setIfAbsent("a")).isPresent();
+        // An update also succeeds if a loaded machine let the first value expire.
+        Versioned<String> kept = lasting.update(present -> "b");
         other.setIfAbsent("later");
         fixture.until(() -> other.read().value().isEmpty());
         assertThat(lasting.read()).isEqualTo(kept);

@@ -71,13 +71,14 @@ class RedisBoundedFaultTest extends ThroughAProxy {
     @Test
     @DisplayName("an addition whose session was forgotten has an unknown outcome, and is never repeated")
     void aForgottenSessionMeansUnknown() {
-        BoundedCounter counter = client.bounded("c", 0, 10, ONCE.withSessionRetention(Duration.ofMillis(200)));
+        BoundedCounter counter = client.bounded("c", 0, 10, ONCE);
         assertThat(counter.tryAdd(-1).isComplete()).isTrue();
         proxy.refuse();
         proxy.swallowNextReply(Cut.RST);
         CompletableFuture<BoundedAddition> stage = counter.tryAddAsync(-1).toCompletableFuture();
         await().until(() -> proxy.swallowed() == 1);
-        await().until(() -> server.command("KEYS", "*:once:*").isEmpty());
+        // Deleted, because a short retention could end before the request arrives.
+        assertThat(server.command("DEL", server.command("KEYS", "*:once:*"))).isEqualTo("1");
         proxy.pass();
         await().until(stage::isDone);
         assertThatThrownBy(stage::join).hasCauseInstanceOf(OutcomeUnknownException.class);

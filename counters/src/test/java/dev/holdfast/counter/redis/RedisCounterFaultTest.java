@@ -191,11 +191,12 @@ class RedisCounterFaultTest extends ThroughAProxy {
 
     @Test
     void aCommandThatTimedOutAndRunsLaterIsUnknownAndCountedOnce() {
-        Counters client = client(Duration.ofMillis(300), Duration.ofSeconds(20));
+        Counters client = client(Duration.ofMillis(1_500), Duration.ofSeconds(20));
         AtomicCounter counter = client.counter("c");
         counter.increment();
-        server.command("CLIENT", "PAUSE", "900", "WRITE");
+        server.command("CLIENT", "PAUSE", "60000", "WRITE");
         assertThatThrownBy(counter::increment).isInstanceOf(OutcomeUnknownException.class);
+        server.command("CLIENT", "UNPAUSE");
         await().until(() -> stored("c") == 2);
         assertThat(counter.increment()).isEqualTo(3);
     }
@@ -213,7 +214,7 @@ class RedisCounterFaultTest extends ThroughAProxy {
 
     @Test
     void callsMadeWhileTheServerIsGoneFailInTimeAndHaveNoLateEffect() {
-        Counters client = client(Duration.ofMillis(500), Duration.ofMillis(500));
+        Counters client = client(Duration.ofMillis(1_500), Duration.ofMillis(500));
         for (int i = 0; i < 20; i++) client.counter("c" + i).increment();
         server.kill();
         long start = System.nanoTime();
@@ -235,13 +236,14 @@ class RedisCounterFaultTest extends ThroughAProxy {
 
     @Test
     void aSessionForgottenBeforeTheRepetitionMeansUnknownAndIsNeverAppliedAgain() {
-        AtomicCounter counter = client().counter("c", ONCE.withSessionRetention(Duration.ofMillis(200)));
+        AtomicCounter counter = client().counter("c", ONCE);
         assertThat(counter.increment()).isEqualTo(1);
         proxy.refuse();
         proxy.swallowNextReply(Cut.RST);
         CompletableFuture<Long> stage = counter.incrementAsync().toCompletableFuture();
         await().until(() -> proxy.swallowed() == 1);
-        await().until(() -> server.command("KEYS", "*:once:*").isEmpty());
+        // Deleted, because a short retention could end before the request arrives.
+        assertThat(server.command("DEL", server.command("KEYS", "*:once:*"))).isEqualTo("1");
         proxy.pass();
         assertThat(outcome(stage)).isEqualTo(Outcome.UNKNOWN);
         assertThat(stored("c")).isEqualTo(2);

@@ -77,7 +77,8 @@ class RedisSequencerFaultTest extends ThroughAProxy {
         proxy.cut(Cut.RST);
         Sequencer<String> other = sequencer(server.uri(), lease, event -> handed.add(event.sequence()));
         assertThat(other.offer(2, "y")).isEqualTo(Offered.BUFFERED);
-        await().atMost(Duration.ofSeconds(30)).until(() -> handed.size() == 3);
+        // Until the store has the acknowledgement, the first client could take the last event over.
+        await().atMost(Duration.ofSeconds(30)).until(() -> other.expected() == 3);
         proxy.pass();
         hold.countDown();
         await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(() -> cutOff.expected() == 3);
