@@ -34,6 +34,22 @@ public abstract class BarrierContract extends MeetingContract {
         return guest.meetings().barrier(name, parties, LEASE);
     }
 
+    /** A new client arrives. Returns when the store has the arrival, so that no other client can overtake it. */
+    private CompletionStage<Passage> arrives(int parties, String participant) {
+        Guest guest = guest();
+        CompletionStage<Passage> passage = barrier(guest, parties).awaitAsync(participant);
+        hasArrived(guest);
+        return passage;
+    }
+
+    private void hasArrived(Guest guest) {
+        world.eventually("it has arrived", () -> guest.wire().arrivals() > 0);
+    }
+
+    private void hasWithdrawn(Guest guest) {
+        world.eventually("it has withdrawn", () -> guest.wire().withdrawals() > 0);
+    }
+
     @Test
     void allParticipantsPassTogetherRepeatedly() throws Exception {
         List<Guest> guests = List.of(guest(), guest(), guest());
@@ -77,7 +93,7 @@ public abstract class BarrierContract extends MeetingContract {
         Guest guest = guest();
         Call<Optional<Passage>> impatient = call(() -> barrier(guest, 2).await("a", SHORT));
         assertThat(impatient.get()).isEmpty();
-        CompletionStage<Passage> other = barrier(guest(), 2).awaitAsync("b");
+        CompletionStage<Passage> other = arrives(2, "b");
         world.during(SHORT, "nobody goes on", () -> !isDone(other));
         CompletionStage<Passage> again = barrier(guest, 2).awaitAsync("a");
         assertThat(await(again)).isEqualTo(new Passage(0, 1));
@@ -91,8 +107,10 @@ public abstract class BarrierContract extends MeetingContract {
         Guest deaf = guest();
         Guest other = guest();
         deaf.wire().mute();
-        CompletionStage<Optional<Passage>> early = barrier(deaf, 2).awaitAsync("a", Duration.ofMillis(250));
-        world.eventually("it has arrived", () -> deaf.wire().questions() > 0);
+        // With this lease the first poll is due after a second, so the timeout comes first.
+        DistributedBarrier lasting = deaf.meetings().barrier(name, 2, Duration.ofMinutes(1));
+        CompletionStage<Optional<Passage>> early = lasting.awaitAsync("a", Duration.ofMillis(900));
+        hasArrived(deaf);
         CompletionStage<Passage> last = barrier(other, 2).awaitAsync("b");
         assertThat(await(last).generation()).isZero();
         assertThat(await(early)).contains(new Passage(0, 0));
@@ -114,7 +132,7 @@ public abstract class BarrierContract extends MeetingContract {
         asks(dead);
         dead.wire().die();
         world.passes(LEASE.multipliedBy(2));
-        CompletionStage<Passage> other = barrier(guest(), 2).awaitAsync("b");
+        CompletionStage<Passage> other = arrives(2, "b");
         world.during(SHORT, "nobody goes on", () -> !isDone(other));
         assertThat(await(barrier(guest(), 2).awaitAsync("c"))).isEqualTo(new Passage(0, 1));
         assertThat(await(other)).isEqualTo(new Passage(0, 0));
@@ -126,9 +144,9 @@ public abstract class BarrierContract extends MeetingContract {
         Guest dead = guest();
         DistributedBarrier lasting = dead.meetings().barrier(name, 2, Duration.ofHours(1));
         lasting.awaitAsync("a");
-        world.eventually("it has arrived", () -> dead.wire().questions() > 0);
+        hasArrived(dead);
         dead.wire().die();
-        CompletionStage<Passage> restarted = barrier(guest(), 2).awaitAsync("a");
+        CompletionStage<Passage> restarted = arrives(2, "a");
         world.during(SHORT, "nobody goes on", () -> !isDone(restarted));
         await(barrier(guest(), 2).awaitAsync("b"));
         assertThat(await(restarted)).isEqualTo(new Passage(0, 0));
@@ -136,7 +154,7 @@ public abstract class BarrierContract extends MeetingContract {
 
     @Test
     void theLaterOfTwoArrivalsOfOneParticipantCounts() {
-        CompletionStage<Passage> first = barrier(guest(), 2).awaitAsync("a");
+        CompletionStage<Passage> first = arrives(2, "a");
         CompletionStage<Passage> second = barrier(guest(), 2).awaitAsync("a");
         assertThat(failure(first)).isInstanceOf(IllegalStateException.class).hasMessageContaining("'a'");
         assertThat(isDone(second)).isFalse();
@@ -151,13 +169,16 @@ public abstract class BarrierContract extends MeetingContract {
         wait.blocks();
         wait.thread().interrupt();
         assertThat(wait.failure()).isInstanceOf(InterruptedException.class);
+        hasWithdrawn(guest);
         isNotThere();
     }
 
     @Test
     void cancellingWithdrawsTheArrival() {
-        CompletionStage<Passage> wait = barrier(guest(), 2).awaitAsync("a");
+        Guest guest = guest();
+        CompletionStage<Passage> wait = barrier(guest, 2).awaitAsync("a");
         wait.toCompletableFuture().cancel(false);
+        hasWithdrawn(guest);
         isNotThere();
     }
 
@@ -204,7 +225,7 @@ public abstract class BarrierContract extends MeetingContract {
 
     @Test
     void aDifferentSizeIsRefusedWhileSomebodyWaits() {
-        CompletionStage<Passage> wait = barrier(guest(), 3).awaitAsync("a");
+        CompletionStage<Passage> wait = arrives(3, "a");
         assertThat(failure(barrier(guest(), 2).awaitAsync("b")))
                 .isInstanceOfSatisfying(MeetingSizeException.class, e -> {
                     assertThat(e.asked()).isEqualTo(2);

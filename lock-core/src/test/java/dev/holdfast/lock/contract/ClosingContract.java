@@ -156,13 +156,14 @@ public abstract class ClosingContract extends Contract {
     void eachHolderIsNotifiedBeforeItsLeaseIsReleased() throws Exception {
         Queue<Runnable> callbacks = new ConcurrentLinkedQueue<>();
         AtomicBoolean delayed = new AtomicBoolean();
-        Peer peer = peer(settings -> settings.patience(leases(0.6)).callbacks(task -> {
+        Peer peer = peer(settings -> settings.patience(leases(0.6, 2)).callbacks(task -> {
             if (delayed.get()) callbacks.add(task);
             else task.run();
         }));
         List<CompletionStage<LossCause>> losses =
                 takeAllOnAnEndedThread(peer).stream().map(Lease::whenLost).toList();
         List<CompletionStage<? extends Lease>> waiters = askForAll(peer().locks());
+        await(waiters.get(3));
         delayed.set(true);
         Call<Boolean> closing = call(() -> {
             peer.locks().close();
@@ -180,7 +181,7 @@ public abstract class ClosingContract extends Contract {
 
     @Test
     void noNameOfSeveralIsReleasedWhileTheirHolderIsStopping() throws Exception {
-        Peer peer = peer(settings -> settings.patience(leases(0.6)).callbacks(task -> {
+        Peer peer = peer(settings -> settings.patience(leases(0.6, 2)).callbacks(task -> {
             Thread thread = new Thread(task);
             fixture.started(thread);
             thread.start();

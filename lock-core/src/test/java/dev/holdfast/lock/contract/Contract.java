@@ -26,6 +26,9 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 public abstract class Contract implements Binding {
 
+    /** A {@link #realTimeClaim} for tests of the order: a waiter that stalls must not miss its turn. */
+    protected static final Duration LONG_CLAIM = Duration.ofSeconds(1);
+
     private final List<Peer> peers = new ArrayList<>();
     private final List<Call<?>> calls = new ArrayList<>();
 
@@ -110,6 +113,11 @@ public abstract class Contract implements Binding {
         return Duration.ofNanos((long) (fixture.lease().toNanos() * part));
     }
 
+    /** As {@link #leases(double)}, for a margin that has to be wider in real time, where any thread may stall. */
+    protected Duration leases(double virtual, double real) {
+        return leases(isVirtual() ? virtual : real);
+    }
+
     /** The time that has passed since then, in the fixture's time. */
     protected Duration since(long nanos) {
         return Duration.ofNanos(fixture.time().nanos() - nanos);
@@ -133,6 +141,14 @@ public abstract class Contract implements Binding {
         CompletableFuture<T> future = stage.toCompletableFuture();
         fixture.eventually("the stage completes", future::isDone);
         return future.join();
+    }
+
+    /**
+     * Waits until the store has answered the client's first acquisition, which then holds or is queued. A request that
+     * was only sent may still be overtaken by that of another client.
+     */
+    protected void awaitFirstAnswer(Peer peer) {
+        fixture.eventually("the store answers", () -> peer.wire().answered(FaultyStore.Verb.ACQUIRE) > 0);
     }
 
     /** Waits for the stage to fail, and returns the cause. */

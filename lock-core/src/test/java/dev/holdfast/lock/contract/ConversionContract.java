@@ -28,6 +28,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Atomic downgrades from writer to reader, and upgrades from reader to writer that cause no deadlock. */
 public abstract class ConversionContract extends SharedLockContract {
 
+    protected ConversionContract() {
+        realTimeClaim = LONG_CLAIM;
+    }
+
     @Test
     @DisplayName("A writer becomes a reader, and a waiting writer is not let in between")
     void aDowngradeIsAtomic() {
@@ -204,7 +208,9 @@ public abstract class ConversionContract extends SharedLockContract {
         peer.wire().fault(Verb.CONVERT, Fault.HELD_REPLY);
         CompletionStage<LockLease> downgrade = lasting(peer).downgradeAsync(writer);
         assertThat(writer.isHeld()).isFalse();
+        fixture.eventually("the store has converted", () -> peer.wire().answered(Verb.CONVERT) > 0);
         assertThat(mayRead()).isTrue();
+        assertThat(writer.isHeld()).isFalse();
         peer.wire().letGo();
         assertThat(await(downgrade).isHeld()).isTrue();
     }

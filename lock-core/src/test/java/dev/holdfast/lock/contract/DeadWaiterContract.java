@@ -3,7 +3,6 @@ package dev.holdfast.lock.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.lock.LockLease;
-import dev.holdfast.lock.testing.FaultyStore.Verb;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.DisplayName;
@@ -13,7 +12,7 @@ import org.junit.jupiter.api.Test;
 public abstract class DeadWaiterContract extends PermitContract {
 
     final void hasAsked(Peer peer) {
-        fixture.eventually("it has asked", () -> peer.wire().count(Verb.ACQUIRE) > 0);
+        awaitFirstAnswer(peer);
         fixture.passes(leases(0.02));
     }
 

@@ -174,10 +174,13 @@ public abstract class ForceReleaseContract extends Contract {
     @Test
     @DisplayName("waiters of the client that lost the lock queue behind those of others, and are served")
     void waitersOfTheOldHoldersClientAreServed() {
+        realTimeClaim = LONG_CLAIM;
         Peer holder = peer();
+        Peer other = peer();
         LockLease old = holder.take(name, lasting());
         CompletionStage<LockLease> local = holder.lock(name, renewed()).acquireAsync();
-        CompletionStage<LockLease> remote = peer().lock(name, renewed()).acquireAsync();
+        CompletionStage<LockLease> remote = other.lock(name, renewed()).acquireAsync();
+        awaitFirstAnswer(other);
         fixture.passes(leases(0.1));
         assertThat(forceRelease(Kind.LOCK)).isTrue();
         assertThat(await(old.whenLost())).isEqualTo(LossCause.REVOKED);
@@ -193,11 +196,13 @@ public abstract class ForceReleaseContract extends Contract {
     void aGrantRevokedBeforeItsMessageArrivesIsNotHeld() {
         Peer late = peer();
         late.wire().fault(Verb.ACQUIRE, Fault.HELD_REPLY);
-        CompletionStage<LockLease> asked = late.lock(name, renewed()).acquireAsync();
+        CompletionStage<LockLease> asked = late.lock(name, lasting()).acquireAsync();
+        awaitFirstAnswer(late);
         assertThat(forceRelease(Kind.LOCK)).isTrue();
         LockLease next = peer().take(name, renewed());
         late.wire().fault(Verb.ACQUIRE, Fault.NONE);
         fixture.passes(leases(0.2));
+        fixture.eventually("it hears of the revocation", () -> late.wire().revoked() > 0);
         late.wire().letGo();
         fixture.passes(leases(0.2));
         assertThat(isDone(asked)).isFalse();

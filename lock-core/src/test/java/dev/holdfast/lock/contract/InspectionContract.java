@@ -290,7 +290,7 @@ public abstract class InspectionContract extends WatcherContract {
     void aCrashedHolderIsReportedAsUnknownWithoutDelay() {
         fixture.seesWhoListens();
         Peer dead = peer();
-        LockLease lease = dead.take(name, renewed());
+        LockLease lease = dead.take(name, lasting());
         Peer watcher = watcher();
         dead.die();
         // A server may still count a connection that is being closed. It no longer does after one patience.

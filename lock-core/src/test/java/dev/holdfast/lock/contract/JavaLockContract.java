@@ -62,7 +62,7 @@ public abstract class JavaLockContract extends Contract {
     @Test
     void theCurrentLeaseIsThatOfTheThreadWhileItHolds() throws Exception {
         Peer peer = peer();
-        DistributedLock lock = peer.lock(name, renewed());
+        DistributedLock lock = peer.lock(name, lasting());
         assertThat(lock.currentLease()).isEmpty();
         lock.asJavaLock().lock();
         LockLease lease = lock.currentLease().orElseThrow();

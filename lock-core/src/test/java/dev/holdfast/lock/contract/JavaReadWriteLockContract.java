@@ -40,7 +40,7 @@ public abstract class JavaReadWriteLockContract extends SharedLockContract {
     @DisplayName("both sides are reentrant, counted per thread without a round trip")
     void bothSidesAreReentrant() {
         Peer peer = peer();
-        ReadWriteLock lock = java(peer);
+        ReadWriteLock lock = peer.readWriteLock(name, lasting()).asJavaLock();
         assertThat(peer.wire().calls()).isEmpty();
         for (Lock side : List.of(lock.readLock(), lock.writeLock())) {
             side.lock();
@@ -118,7 +118,7 @@ public abstract class JavaReadWriteLockContract extends SharedLockContract {
     @Test
     void aWriterMayAlsoRead() {
         Peer peer = peer();
-        ReadWriteLock lock = java(peer);
+        ReadWriteLock lock = peer.readWriteLock(name, lasting()).asJavaLock();
         lock.writeLock().lock();
         int calls = peer.wire().calls().size();
         lock.readLock().lock();

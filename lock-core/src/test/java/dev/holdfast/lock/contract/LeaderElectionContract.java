@@ -56,9 +56,10 @@ public abstract class LeaderElectionContract extends ElectionContract {
 
     @Test
     void candidatesLeadInTheOrderOfTheirArrival() {
+        realTimeClaim = LONG_CLAIM;
         Candidacy first = candidate(lasting()).campaigns().comesToLead();
         Candidacy second = candidate(lasting()).campaigns();
-        fixture.eventually("the second queues", () -> second.peer.wire().count(Verb.ACQUIRE) > 0);
+        awaitFirstAnswer(second.peer);
         fixture.passes(leases(0.05));
         Candidacy third = candidate(lasting()).campaigns();
         fixture.passes(leases(0.05));

@@ -8,7 +8,6 @@ import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.election.LeaderTask;
 import dev.holdfast.lock.election.Leadership;
 import dev.holdfast.lock.testing.FaultyStore.Fault;
-import dev.holdfast.lock.testing.FaultyStore.Verb;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -112,6 +111,7 @@ public abstract class LeaderTaskContract extends ElectionContract {
 
     @Test
     void aTaskThatReturnsHandsOverTheLeadership() {
+        realTimeClaim = LONG_CLAIM;
         CountDownLatch goOn = new CountDownLatch(1);
         List<Long> epochs = new CopyOnWriteArrayList<>();
         Candidacy first = runs(candidate(lasting()), leadership -> {
@@ -121,7 +121,7 @@ public abstract class LeaderTaskContract extends ElectionContract {
         });
         first.comesToLead();
         Candidacy second = candidate(lasting()).campaigns();
-        fixture.eventually("the second queues", () -> second.peer.wire().count(Verb.ACQUIRE) > 0);
+        awaitFirstAnswer(second.peer);
         fixture.passes(leases(0.05));
         goOn.countDown();
         second.comesToLead();

@@ -13,7 +13,6 @@ import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.testing.FaultyStore.Fault;
 import dev.holdfast.lock.testing.FaultyStore.Verb;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -111,7 +110,7 @@ public abstract class LeaseContract extends Contract {
     @Test
     void ensureSendsNothingWhenEnoughRemains() {
         Peer peer = peer();
-        LockLease lease = peer.take(name, manual());
+        LockLease lease = peer.take(name, manual().withDuration(leases(1, 2)));
         fixture.passes(leases(0.3));
         lease.ensureRemaining(leases(0.5));
         await(lease.ensureRemainingAsync(leases(0.5)));
@@ -121,14 +120,15 @@ public abstract class LeaseContract extends Contract {
     @Test
     void ensureRenewsWhenTooLittleRemains() {
         Peer peer = peer();
-        LockLease lease = peer.take(name, manual());
-        fixture.passes(leases(0.6));
-        lease.ensureRemaining(leases(0.5));
+        LockLease lease = peer.take(name, manual().withDuration(leases(1, 2)));
+        Duration needed = leases(0.5, 1.25);
+        fixture.passes(leases(0.6, 0.8));
+        lease.ensureRemaining(needed);
         assertThat(peer.wire().count(Verb.RENEW)).isEqualTo(1);
-        assertThat(lease.remaining()).isGreaterThanOrEqualTo(leases(0.5));
-        fixture.passes(leases(0.6));
-        await(lease.ensureRemainingAsync(leases(0.5)));
-        assertThat(lease.remaining()).isGreaterThanOrEqualTo(leases(0.5));
+        assertThat(lease.remaining()).isGreaterThanOrEqualTo(needed);
+        fixture.passes(leases(0.6, 0.8));
+        await(lease.ensureRemainingAsync(needed));
+        assertThat(lease.remaining()).isGreaterThanOrEqualTo(needed);
         assertThat(peer.wire().count(Verb.RENEW)).isEqualTo(2);
     }
 
@@ -175,7 +175,7 @@ public abstract class LeaseContract extends Contract {
         for (Fault fault : List.of(Fault.REFUSED, Fault.LOST_REQUEST, Fault.SILENT, Fault.DONE_IN_SILENCE)) {
             Peer peer = peer(settings -> settings.patience(leases(0.2)));
             LockLease lease = peer.take(name + fault, renewed());
-            fixture.passes(leases(0.34));
+            fixture.eventually("it is renewed", () -> peer.wire().answered(Verb.RENEW) > 0);
             peer.wire().fault(fault);
             fixture.passes(leases(0.4));
             peer.wire().fault(Fault.NONE);
@@ -193,7 +193,7 @@ public abstract class LeaseContract extends Contract {
     @Test
     @DisplayName("an outage longer than the lease loses it, once, at its deadline")
     void aLongOutageLosesTheLeaseOnce() {
-        List<LossCause> losses = new ArrayList<>();
+        List<LossCause> losses = new CopyOnWriteArrayList<>();
         Peer peer = peer();
         LockLease lease = peer.take(name, renewed());
         lease.whenLost().thenAccept(losses::add);
@@ -314,7 +314,7 @@ public abstract class LeaseContract extends Contract {
     @DisplayName("a release without an answer continues in the background, and the lease object counts as released")
     void aReleaseWithoutAnAnswerContinuesInTheBackground() {
         Peer peer = peer(settings -> settings.patience(leases(0.1)));
-        LockLease lease = peer.take(name, renewed());
+        LockLease lease = peer.take(name, lasting());
         peer.wire().fault(Verb.LEAVE, Fault.REFUSED);
         CompletionStage<ReleaseOutcome> released = lease.releaseAsync();
         assertThat(lease.isHeld()).isFalse();
@@ -323,6 +323,6 @@ public abstract class LeaseContract extends Contract {
         long began = fixture.time().nanos();
         LockLease next = await(peer.lock(name, renewed()).acquireAsync());
         assertThat(next.fencingToken()).isGreaterThan(lease.fencingToken());
-        assertThat(since(began)).isLessThan(leases(0.9));
+        assertThat(since(began)).isLessThan(leases(0.9, 20));
     }
 }

@@ -100,13 +100,15 @@ public abstract class LeaseStoreContract extends Contract {
         busy(await(store.acquire(name, owners.get(1), leases(20), true)));
         fixture.passes(leases(0.1));
         long began = fixture.time().nanos();
-        fixture.passes(leases(0.1));
+        // The store places an owner later by as long as its request is in transit.
+        Duration gap = leases(0.05, 0.55);
+        fixture.passes(gap.multipliedBy(2));
         busy(await(store.acquire(name, owners.get(4), leases(20), true)));
         busy(await(store.acquire(name, owners.get(5), leases(20), true)));
         busy(await(store.acquire(name, owners.get(2), leases(20), since(began))));
         busy(await(store.acquire(name, owners.get(2), leases(20), true)));
         for (int i = 0; i < 2; i++) {
-            Duration waited = since(began).minus(leases(0.05));
+            Duration waited = since(began).minus(gap);
             busy(await(store.yield(name, owners.get(0), owners.get(3), leases(20), waited)));
         }
         for (int i = 1; i < 6; i++)
@@ -126,7 +128,7 @@ public abstract class LeaseStoreContract extends Contract {
         assertThat(next).isGreaterThan(grant);
         fixture.passes(leases(0.1));
         busy(await(store.acquire(name, owners.get(5), leases(20), true)));
-        long last = granted(await(store.yield(name, owners.get(1), owners.get(2), leases(20), leases(0.2))));
+        long last = granted(await(store.yield(name, owners.get(1), owners.get(2), leases(20), leases(0.2, 5))));
         assertThat(last).isGreaterThan(next);
         assertThat(await(store.yield(name, owners.get(1), owners.get(3), leases(20), leases(0.2))))
                 .isInstanceOf(Reply.NotHolder.class);
@@ -245,14 +247,14 @@ public abstract class LeaseStoreContract extends Contract {
     @Test
     void anUnconfirmedGrantEndsWithItsClaim() {
         LeaseStore store = fixture.store();
-        OwnerId hasty = new OwnerId("h" + name.hashCode(), 1, leases(0.5));
+        OwnerId hasty = new OwnerId("h" + name.hashCode(), 1, leases(0.8));
         try (Subscription open = store.subscribe(hasty.client(), new Recorder())) {
             granted(acquire(store, owner("a", 1), false));
             busy(acquire(store, hasty, true));
             leave(store, owner("a", 1));
             message(0);
-            assertThat(busy(acquire(store, owner("b", 1), false)).remaining()).isLessThanOrEqualTo(leases(0.5));
-            fixture.passes(leases(0.6));
+            assertThat(busy(acquire(store, owner("b", 1), false)).remaining()).isLessThanOrEqualTo(leases(0.8));
+            fixture.passes(leases(0.9));
             granted(acquire(store, owner("b", 1), false));
             assertThat(await(store.renew(name, hasty, fixture.lease()))).isFalse();
         }
@@ -261,14 +263,14 @@ public abstract class LeaseStoreContract extends Contract {
     @Test
     void aConfirmedClaimBecomesAFullLease() {
         LeaseStore store = fixture.store();
-        OwnerId hasty = new OwnerId("h" + name.hashCode(), 1, leases(0.3));
+        OwnerId hasty = new OwnerId("h" + name.hashCode(), 1, leases(0.3, 0.8));
         try (Subscription open = store.subscribe(hasty.client(), new Recorder())) {
             granted(acquire(store, owner("a", 1), false));
             busy(acquire(store, hasty, true));
             leave(store, owner("a", 1));
             message(0);
-            assertThat(await(store.renew(name, hasty, fixture.lease()))).isTrue();
-            fixture.passes(leases(0.7));
+            assertThat(await(store.renew(name, hasty, leases(1, 3)))).isTrue();
+            fixture.passes(leases(0.7, 1));
             busy(acquire(store, owner("b", 1), false));
         }
     }
@@ -281,7 +283,7 @@ public abstract class LeaseStoreContract extends Contract {
             granted(acquire(store, owner("a", 1), false));
             busy(acquire(store, hasty, true));
             fixture.passes(leases(1.1));
-            granted(acquire(store, hasty, true));
+            granted(await(store.acquire(name, hasty, leases(1, 3), true)));
             fixture.passes(leases(0.7));
             busy(acquire(store, owner("b", 1), false));
         }
@@ -308,11 +310,12 @@ public abstract class LeaseStoreContract extends Contract {
         Subscription gone = store.subscribe(owner("b", 1).client(), new Recorder());
         try (Subscription releasing = store.subscribe(owner("a", 1).client(), new Recorder());
                 Subscription open = store.subscribe(owner("c", 1).client(), new Recorder())) {
-            granted(acquire(store, owner("a", 1), false));
+            granted(await(store.acquire(name, owner("a", 1), leases(20), false)));
             busy(acquire(store, owner("b", 1), true));
             busy(acquire(store, owner("c", 1), true));
             gone.close();
-            fixture.passes(leases(0.05));
+            // The end of a subscription is not confirmed, and travels on another connection than the release.
+            fixture.passes(leases(0.05, 0.7));
             leave(store, owner("a", 1));
             assertThat(message(0).owner()).isEqualTo(owner("c", 1));
         }

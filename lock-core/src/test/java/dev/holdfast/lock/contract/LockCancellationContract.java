@@ -35,7 +35,7 @@ public abstract class LockCancellationContract extends Contract {
         timed.thread().interrupt();
         assertThat(waiter.failure()).isInstanceOf(InterruptedException.class);
         assertThat(timed.failure()).isInstanceOf(InterruptedException.class);
-        fixture.eventually("it has left", () -> other.wire().count(Verb.LEAVE) >= 1);
+        fixture.eventually("it has left", () -> other.wire().answered(Verb.LEAVE) >= 1);
         lease.close();
         // An orphaned queue entry would be granted the lock now.
         other.take(name, renewed()).close();
@@ -133,13 +133,13 @@ public abstract class LockCancellationContract extends Contract {
         Peer peer = peer(settings -> settings.patience(leases(5)));
         peer.wire().fault(Verb.ACQUIRE, Fault.HELD_REPLY);
         CompletableFuture<LockLease> stage =
-                peer.lock(name, renewed()).acquireAsync().toCompletableFuture();
+                peer.lock(name, lasting()).acquireAsync().toCompletableFuture();
+        awaitFirstAnswer(peer);
         fixture.passes(leases(0.05));
         stage.cancel(true);
         peer.wire().fault(Fault.NONE);
         peer.wire().letGo();
-        fixture.passes(leases(0.1));
-        peer().take(name, renewed()).close();
+        isFreeAfter(leases(0.1));
     }
 
     @Test
@@ -148,14 +148,14 @@ public abstract class LockCancellationContract extends Contract {
         Peer peer = peer(settings -> settings.patience(leases(0.1)));
         peer.wire().fault(Verb.ACQUIRE, Fault.HELD_REQUEST);
         CompletableFuture<LockLease> stage =
-                peer.lock(name, renewed()).acquireAsync().toCompletableFuture();
+                peer.lock(name, lasting()).acquireAsync().toCompletableFuture();
         fixture.passes(leases(0.05));
         stage.cancel(true);
         fixture.passes(leases(0.05));
         peer.wire().fault(Fault.NONE);
         peer.wire().letGo();
-        fixture.passes(leases(0.1));
-        peer().take(name, renewed()).close();
+        awaitFirstAnswer(peer);
+        isFreeAfter(leases(0.1));
         Peer other = peer();
         fixture.during(leases(1.5), "it stays free", () -> {
             other.take(name, renewed()).close();
@@ -168,9 +168,8 @@ public abstract class LockCancellationContract extends Contract {
     void anUnknownAcquisitionIsUndone() {
         Peer peer = peer(settings -> settings.patience(leases(0.1)));
         peer.wire().fault(Verb.ACQUIRE, Fault.LOST_REPLY);
-        assertThat(failure(peer.lock(name, renewed()).tryAcquireAsync())).isInstanceOf(OutcomeUnknownException.class);
-        fixture.passes(leases(0.05));
-        peer().take(name, renewed()).close();
+        assertThat(failure(peer.lock(name, lasting()).tryAcquireAsync())).isInstanceOf(OutcomeUnknownException.class);
+        isFreeAfter(leases(0.05));
     }
 
     @Test
@@ -192,13 +191,20 @@ public abstract class LockCancellationContract extends Contract {
         Peer peer = peer(settings -> settings.patience(leases(0.1)));
         peer.wire().fault(Verb.ACQUIRE, Fault.LOST_REPLY);
         peer.wire().fault(Verb.LEAVE, Fault.REFUSED);
-        assertThat(failure(peer.lock(name, renewed()).acquireAsync())).isInstanceOf(OutcomeUnknownException.class);
+        assertThat(failure(peer.lock(name, lasting()).acquireAsync())).isInstanceOf(OutcomeUnknownException.class);
         assertThat(peer().lock(name, renewed()).tryAcquire()).isEmpty();
         peer.wire().fault(Fault.NONE);
         long began = fixture.time().nanos();
         becomesFree(name);
-        assertThat(since(began)).isLessThan(leases(0.8));
+        assertThat(since(began)).isLessThan(leases(0.8, 20));
         assertThat(peer.wire().count(Verb.RENEW)).isZero();
+    }
+
+    /** In real time the release may take longer. A {@link #lasting()} lease does not expire while it is awaited. */
+    private void isFreeAfter(Duration time) {
+        fixture.passes(time);
+        if (isVirtual()) peer().take(name, renewed()).close();
+        else becomesFree(name);
     }
 
     /** How many interrupts at random moments its callers have to receive. */

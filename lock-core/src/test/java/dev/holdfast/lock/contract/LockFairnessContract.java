@@ -24,17 +24,16 @@ public abstract class LockFairnessContract extends Contract {
 
     /** No hiccup of a busy machine is to change the order. */
     protected LockFairnessContract() {
-        realTimeClaim = Duration.ofSeconds(1);
+        realTimeClaim = LONG_CLAIM;
     }
 
     /** Waits in the background, records its turn, and releases. */
     private CompletionStage<?> queue(Peer peer, String who) {
-        int asked = peer.wire().calls().size();
         CompletionStage<?> turn = peer.lock(name, renewed()).acquireAsync().thenCompose(lease -> {
             order.add(who);
             return lease.releaseAsync();
         });
-        fixture.eventually("it stands in the queue", () -> peer.wire().calls().size() > asked || asked > 0);
+        awaitFirstAnswer(peer);
         fixture.passes(leases(0.005));
         return turn;
     }
@@ -149,7 +148,9 @@ public abstract class LockFairnessContract extends Contract {
         LockLease lease = peer().take(name, renewed());
         Peer still = peer();
         CompletionStage<?> late = queue(still, "still");
-        CompletionStage<LockLease> next = peer().lock(name, renewed()).acquireAsync();
+        Peer second = peer();
+        CompletionStage<LockLease> next = second.lock(name, renewed()).acquireAsync();
+        awaitFirstAnswer(second);
         fixture.passes(leases(0.005));
         CompletionStage<?> last = queue(peer(), "last");
         fixture.passes(Duration.ofMillis(waited));
@@ -160,7 +161,7 @@ public abstract class LockFairnessContract extends Contract {
         inTime(Duration.ofMillis(100).minus(fixture.slack()), began);
         int asked = still.wire().count(Verb.ACQUIRE);
         still.goOn();
-        fixture.eventually("it asks again", () -> still.wire().count(Verb.ACQUIRE) > asked);
+        fixture.eventually("it asks again", () -> still.wire().answered(Verb.ACQUIRE) > asked);
         fixture.passes(leases(0.005));
         assertThat(order).isEmpty();
         overtaking.close();
@@ -189,7 +190,7 @@ public abstract class LockFairnessContract extends Contract {
         LockLease lease = holder.take(name, renewed());
         Peer waiting = peer();
         CompletionStage<LockLease> waiter = waiting.lock(name, renewed()).acquireAsync();
-        fixture.eventually("it stands in the queue", () -> waiting.wire().count(Verb.ACQUIRE) > 0);
+        awaitFirstAnswer(waiting);
         fixture.passes(leases(0.005));
         waiting.wire().deaf(true);
         lease.close();
@@ -235,6 +236,7 @@ public abstract class LockFairnessContract extends Contract {
                             return got.releaseAsync();
                         })
                         .toCompletableFuture());
+            awaitFirstAnswer(peer);
             fixture.passes(leases(0.005));
         }
         fixture.passes(leases(0.02));

@@ -139,8 +139,12 @@ public abstract class LockListenerContract extends Contract {
 
     @Test
     void aGrantByMessageIsReported() {
-        LockLease lease = peer().take(name, manual());
-        CompletionStage<LockLease> next = listened().lock(name, manual()).acquireAsync();
+        LockLease lease = peer().take(name, lasting());
+        Peer peer = listened();
+        // In real time the release cannot be placed between two polls.
+        if (!isVirtual()) peer.clock().stall();
+        CompletionStage<LockLease> next = peer.lock(name, manual()).acquireAsync();
+        fixture.eventually("it waits", () -> heard.events.contains("waiting"));
         // Between two polls, either of which could find the lock free first.
         fixture.passes(leases(0.15));
         lease.close();
@@ -154,6 +158,7 @@ public abstract class LockListenerContract extends Contract {
         LockLease lease = peer().take(name, manual());
         Peer peer = listened();
         CompletionStage<LockLease> next = peer.lock(name, manual()).acquireAsync();
+        awaitFirstAnswer(peer);
         fixture.passes(leases(0.01));
         peer.wire().deaf(true);
         lease.close();
@@ -218,15 +223,16 @@ public abstract class LockListenerContract extends Contract {
     @Test
     void renewalsAndTheirFailuresAreReported() {
         Peer peer = listened();
-        LockLease lease = peer.take(name, renewed());
-        fixture.passes(leases(0.4));
+        LockLease lease = peer.take(name, renewed().withDuration(leases(1, 2)));
+        fixture.eventually("a renewal is heard", () -> heard.events.contains("renewed"));
         peer.wire().fault(Fault.REFUSED);
-        fixture.passes(leases(0.35));
+        fixture.eventually("a failure is heard", () -> heard.events.contains("renewal failed"));
         peer.wire().fault(Fault.NONE);
-        fixture.passes(leases(0.4));
+        fixture.eventually(
+                "a renewal follows",
+                () -> heard.events.lastIndexOf("renewed") > heard.events.lastIndexOf("renewal failed"));
         lease.close();
-        assertThat(heard.events).contains("renewed", "renewal failed").doesNotContain("lost EXPIRED");
-        assertThat(heard.events.lastIndexOf("renewed")).isGreaterThan(heard.events.lastIndexOf("renewal failed"));
+        assertThat(heard.events).doesNotContain("lost EXPIRED");
     }
 
     @Test
@@ -264,7 +270,7 @@ public abstract class LockListenerContract extends Contract {
         Heard second = new Heard();
         Peer peer = peer(settings -> settings.listener(bad.andThen(heard).andThen(second)));
         LockLease lease = peer.take(name, renewed());
-        fixture.passes(leases(0.4));
+        fixture.eventually("the last listener hears a renewal", () -> second.events.contains("renewed"));
         lease.close();
         peer.wire().fault(Fault.FORBIDDEN);
         assertThatThrownBy(() -> peer.lock(name, manual()).tryAcquire())

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -23,10 +22,8 @@ import org.junit.jupiter.api.Test;
 public abstract class LockWaitContract extends Contract {
 
     /** The fixture's time at which the stage completed. */
-    private AtomicLong completion(CompletionStage<?> stage) {
-        AtomicLong at = new AtomicLong();
-        stage.whenComplete((value, failure) -> at.set(fixture.time().nanos()));
-        return at;
+    private CompletionStage<Long> completion(CompletionStage<?> stage) {
+        return stage.handle((value, failure) -> fixture.time().nanos());
     }
 
     @Test
@@ -53,11 +50,13 @@ public abstract class LockWaitContract extends Contract {
     @Test
     @DisplayName("a message, not the next poll, wakes the waiter")
     void aReleaseWakesTheWaiterByMessage() {
-        LeaseOptions options = renewed();
+        LeaseOptions options = lasting();
         LockLease lease = peer().take(name, options);
         Peer other = peer();
+        // In real time a poll could fall between the count and the release.
+        if (!isVirtual()) other.clock().stall();
         CompletionStage<LockLease> waiter = other.lock(name, options).acquireAsync();
-        fixture.eventually("it has asked", () -> other.wire().count(Verb.ACQUIRE) >= 1);
+        awaitFirstAnswer(other);
         fixture.passes(leases(0.02));
         int asked = other.wire().count(Verb.ACQUIRE);
         long released = fixture.time().nanos();
@@ -142,7 +141,7 @@ public abstract class LockWaitContract extends Contract {
         other.lock(name, renewed()).acquireAsync();
         Duration wait = leases(0.37);
         long began = fixture.time().nanos();
-        List<AtomicLong> ends = new ArrayList<>();
+        List<CompletionStage<Long>> ends = new ArrayList<>();
         List<CompletionStage<Optional<LockLease>>> stages = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             CompletionStage<Optional<LockLease>> stage =
@@ -152,8 +151,8 @@ public abstract class LockWaitContract extends Contract {
         }
         for (CompletionStage<Optional<LockLease>> stage : stages)
             assertThat(await(stage)).isEmpty();
-        for (AtomicLong end : ends)
-            assertThat(Duration.ofNanos(end.get() - began)).isBetween(wait, wait.plus(fixture.slack()));
+        for (CompletionStage<Long> end : ends)
+            assertThat(Duration.ofNanos(await(end) - began)).isBetween(wait, wait.plus(fixture.slack()));
     }
 
     @Test
@@ -389,7 +388,7 @@ public abstract class LockWaitContract extends Contract {
 
     @Test
     void aWaiterSurvivesAnOutageShorterThanThePatience() {
-        Peer other = peer(settings -> settings.patience(leases(1)));
+        Peer other = peer(settings -> settings.patience(leases(1, 2)));
         LockLease lease = peer().take(name, renewed());
         CompletionStage<LockLease> waiter = other.lock(name, renewed()).acquireAsync();
         fixture.passes(leases(0.1));

@@ -84,7 +84,7 @@ public abstract class MultiLockContract extends Contract {
     private MultiLock many(Peer peer, int count) {
         return peer.locks()
                 .all(IntStream.range(1000, 1000 + count).mapToObj(i -> name + i).toList())
-                .withOptions(renewed());
+                .withOptions(lasting());
     }
 
     @Test
@@ -174,10 +174,11 @@ public abstract class MultiLockContract extends Contract {
     @Test
     void manualLeasesAreRenewedWhenTheLastOneIsAcquired() {
         LockLease b = peer().take(name + "b", renewed());
-        CompletionStage<MultiLease> waiting = all(peer(), manual(), "a", "b").acquireAsync();
-        fixture.passes(leases(0.6));
+        LeaseOptions options = manual().withDuration(leases(1, 2));
+        CompletionStage<MultiLease> waiting = all(peer(), options, "a", "b").acquireAsync();
+        fixture.passes(leases(0.6, 0.8));
         b.close();
-        assertThat(await(waiting).remaining()).isGreaterThan(leases(0.7));
+        assertThat(await(waiting).remaining()).isGreaterThan(leases(0.7, 1.3));
     }
 
     @Test
@@ -277,10 +278,11 @@ public abstract class MultiLockContract extends Contract {
     @Test
     void theLossOfOneIsReported() {
         Peer peer = peer();
-        MultiLease lease = await(all(peer, manual(), "a", "b").acquireAsync());
+        LeaseOptions options = manual().withDuration(leases(1, 2));
+        MultiLease lease = await(all(peer, options, "a", "b").acquireAsync());
         CompletionStage<LossCause> lost = lease.whenLost();
         lease.lease(name + "a").renew();
-        fixture.passes(leases(0.5));
+        fixture.passes(leases(0.5, 1));
         lease.lease(name + "a").renew();
         assertThat(await(lost)).isEqualTo(LossCause.EXPIRED);
         assertThat(lease.isHeld()).isFalse();

@@ -30,6 +30,8 @@ public abstract class ObservedLeaderContract extends WatcherContract {
                 .start()) {
             fixture.eventually("it has answered", () -> !reported.isEmpty());
             first.campaign();
+            // The store names a leader before its client has the reply.
+            fixture.eventually("the first leads", first::isLeader);
             fixture.eventually("it sees the first", () -> observer.lastSeen().isPresent());
             assertThat(observer.lastSeen().orElseThrow().epoch())
                     .isEqualTo(first.epoch().orElseThrow());
@@ -37,6 +39,7 @@ public abstract class ObservedLeaderContract extends WatcherContract {
             second.campaign();
             fixture.passes(leases(0.2));
             first.close();
+            fixture.eventually("the second leads", second::isLeader);
             fixture.eventually(
                     "it sees the second",
                     () -> reported.size() >= 3

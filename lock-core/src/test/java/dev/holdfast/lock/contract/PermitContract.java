@@ -2,7 +2,6 @@ package dev.holdfast.lock.contract;
 
 import dev.holdfast.lock.DistributedSemaphore;
 import dev.holdfast.lock.PermitLease;
-import dev.holdfast.lock.testing.FaultyStore.Verb;
 import java.util.concurrent.CompletionStage;
 
 /** The base of the semaphore contracts. */
@@ -21,9 +20,8 @@ public abstract class PermitContract extends Contract {
 
     /** Waits in the background. The request is in the store's queue when this method returns. */
     final CompletionStage<PermitLease> queue(Peer peer, int permits, int size) {
-        int asked = peer.wire().count(Verb.ACQUIRE);
         CompletionStage<PermitLease> waiter = semaphore(peer, size).acquireAsync(permits);
-        fixture.eventually("it has asked", () -> peer.wire().count(Verb.ACQUIRE) > asked || asked > 0);
+        awaitFirstAnswer(peer);
         fixture.passes(leases(0.02));
         return waiter;
     }

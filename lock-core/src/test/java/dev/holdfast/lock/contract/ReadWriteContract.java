@@ -20,6 +20,10 @@ import org.junit.jupiter.api.Test;
 /** Readers hold together, a writer holds alone, and neither side starves the other. */
 public abstract class ReadWriteContract extends SharedLockContract {
 
+    protected ReadWriteContract() {
+        realTimeClaim = LONG_CLAIM;
+    }
+
     @Test
     void readersHoldTogetherAndAWriterHoldsAlone() {
         Peer one = peer();

@@ -29,12 +29,13 @@ public abstract class RetentionContract extends Contract {
     @Test
     void aRetainedLockIsAcquiredAgainWithoutACommand() {
         Peer peer = peer();
-        LockLease first = peer.take(name, retained());
+        LeaseOptions options = retained().withDuration(lasting().duration());
+        LockLease first = peer.take(name, options);
         assertThat(first.release()).isEqualTo(ReleaseOutcome.RELEASED);
         long token = first.fencingToken();
         int asked = peer.wire().calls().size();
         for (int i = 0; i < 7; i++) {
-            LockLease next = peer.take(name, retained());
+            LockLease next = peer.take(name, options);
             assertThat(next.fencingToken()).isGreaterThan(token);
             token = next.fencingToken();
             next.close();
@@ -88,7 +89,10 @@ public abstract class RetentionContract extends Contract {
     @Test
     void aCallerThatDoesNotWaitGetsARetainedLock() {
         peer().take(name, retained()).close();
-        Optional<LockLease> other = await(peer().lock(name, renewed()).tryAcquireAsync());
+        Peer caller = peer();
+        // The caller gives the retaining client 250 ms to release, which a loaded machine may exceed.
+        if (!isVirtual()) caller.clock().stall();
+        Optional<LockLease> other = await(caller.lock(name, renewed()).tryAcquireAsync());
         assertThat(other).isPresent();
     }
 
@@ -100,6 +104,7 @@ public abstract class RetentionContract extends Contract {
         Peer other = peer();
         assertThat(await(other.lock(name, renewed()).tryAcquireAsync())).isEmpty();
         assertThat(used.isHeld()).isTrue();
+        fixture.eventually("the refused caller leaves", () -> other.wire().answered(Verb.LEAVE) > 0);
         used.close();
         // The refused caller is not left in the queue, where it would be granted the lock.
         assertThat(await(peer().lock(name, renewed()).tryAcquireAsync())).isPresent();
@@ -120,6 +125,7 @@ public abstract class RetentionContract extends Contract {
 
     @Test
     void whoeverWaitsElsewhereComesBeforeTheNextCallerHere() {
+        realTimeClaim = LONG_CLAIM;
         Peer peer = peer();
         LockLease used = peer.take(name, retained());
         CompletionStage<LockLease> waiting = peer().lock(name, renewed()).acquireAsync();

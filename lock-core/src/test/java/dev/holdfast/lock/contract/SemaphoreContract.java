@@ -22,6 +22,10 @@ import org.junit.jupiter.api.Test;
 /** Permits are counted, leased, and granted in the order of arrival, whatever their number. */
 public abstract class SemaphoreContract extends PermitContract {
 
+    protected SemaphoreContract() {
+        realTimeClaim = LONG_CLAIM;
+    }
+
     @Test
     void aLeaseHoldsItsPermitsUntilItsRelease() {
         Peer peer = peer();

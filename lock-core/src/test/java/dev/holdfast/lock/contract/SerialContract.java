@@ -88,16 +88,17 @@ public abstract class SerialContract extends SerialTasks {
     @Test
     @DisplayName("a turn serves a limited number of tasks; then waiting tasks of other JVMs have their turn")
     void aTurnIsLimitedInNumber() {
+        realTimeClaim = LONG_CLAIM;
         Peer first = peer();
         Peer second = peer();
         LockLease held = takes(peer(), "k");
         SerialExecutor one = serial(first, settings -> settings.turn(3, leases(100)));
         SerialExecutor other = serial(second, settings -> settings.turn(3, leases(100)));
         List<CompletionStage<Integer>> stages = submit(one, "k", 7, i -> run("one", i));
-        fixture.eventually("it queues", () -> first.wire().count(Verb.ACQUIRE) > 0);
+        awaitFirstAnswer(first);
         fixture.passes(leases(0.05));
         stages.addAll(submit(other, "k", 1, i -> run("other", i)));
-        fixture.eventually("it queues", () -> second.wire().count(Verb.ACQUIRE) > 0);
+        awaitFirstAnswer(second);
         fixture.passes(leases(0.05));
         held.close();
         stages.forEach(this::await);

@@ -2,7 +2,6 @@ package dev.holdfast.lock.contract;
 
 import dev.holdfast.lock.DistributedReadWriteLock;
 import dev.holdfast.lock.LockLease;
-import dev.holdfast.lock.testing.FaultyStore.Verb;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +52,7 @@ public abstract class SharedLockContract extends Contract {
 
     /** Waits until the request is in the store's queue, provided that its client was not there before. */
     private CompletionStage<LockLease> queued(Peer peer, CompletionStage<LockLease> waiter) {
-        fixture.eventually("it has asked", () -> peer.wire().count(Verb.ACQUIRE) > 0);
+        awaitFirstAnswer(peer);
         fixture.passes(leases(0.02));
         return waiter;
     }

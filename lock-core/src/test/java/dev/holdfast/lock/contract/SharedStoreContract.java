@@ -102,12 +102,12 @@ public abstract class SharedStoreContract extends Contract {
     void anExpiredLeaseStaysExpired(Mode mode) {
         LeaseStore store = fixture.store();
         OwnerId holder = owner(store, "a", mode);
-        grant(await(store.acquire(name, holder, leases(0.8), false)));
+        grant(await(store.acquire(name, holder, leases(0.8, 1.2), false)));
         grant(await(store.acquire(name, holder, leases(0.1), false)));
         assertThat(await(store.renew(name, holder, leases(0.1)))).isTrue();
         fixture.passes(leases(0.4));
         assertThat(await(store.renew(name, holder, leases(0.1)))).isTrue();
-        fixture.passes(leases(0.5));
+        fixture.passes(leases(0.5, 0.9));
         assertThat(renewed(store, holder)).isFalse();
         assertThat(left(store, holder)).isFalse();
         assertThat(await(store.leaveAfter(name, holder, leases(1)))).isFalse();
@@ -121,10 +121,10 @@ public abstract class SharedStoreContract extends Contract {
         OwnerId next = owner(store, "b", mode.equals(Mode.READ) ? Mode.WRITE : mode);
         long grant = grant(await(store.acquire(name, holder, leases(20), false)));
         assertThat(await(store.leaveAfter(name, next, leases(5)))).isFalse();
-        assertThat(await(store.leaveAfter(name, holder, leases(0.5)))).isTrue();
-        assertThat(await(store.leaveAfter(name, holder, leases(0.5)))).isTrue();
+        assertThat(await(store.leaveAfter(name, holder, leases(0.5, 1)))).isTrue();
+        assertThat(await(store.leaveAfter(name, holder, leases(0.5, 1)))).isTrue();
         busy(store, next, false);
-        fixture.passes(leases(0.6));
+        fixture.passes(leases(0.6, 1.1));
         assertThat(granted(store, next)).isGreaterThan(grant);
     }
 
@@ -137,9 +137,9 @@ public abstract class SharedStoreContract extends Contract {
         long first = granted(store, one);
         assertThat(granted(store, two)).isGreaterThan(first);
         busy(store, writer, false);
-        fixture.passes(leases(0.6));
-        assertThat(renewed(store, two)).isTrue();
-        fixture.passes(leases(0.6));
+        fixture.passes(leases(0.6, 0.2));
+        assertThat(await(store.renew(name, two, leases(1, 3)))).isTrue();
+        fixture.passes(leases(0.6, 1));
         assertThat(renewed(store, one)).as("nobody renewed it").isFalse();
         busy(store, writer, false);
         assertThat(left(store, two)).isTrue();

@@ -55,6 +55,7 @@ public abstract class YieldRequestContract extends WatcherContract {
         Inspector inspector = watcher().locks().inspector();
         await(inspector.requestReleaseAsync(Kind.LOCK, name, "anna"));
         assertThat(await(lease.whenReleaseRequested())).isEqualTo("anna");
+        fixture.eventually("the listener hears", () -> !events.isEmpty());
         await(inspector.requestReleaseAsync(Kind.LOCK, name, "bert"));
         fixture.passes(leases(0.5));
         assertThat(await(lease.whenReleaseRequested())).isEqualTo("anna");

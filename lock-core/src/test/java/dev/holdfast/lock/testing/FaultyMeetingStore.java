@@ -27,6 +27,8 @@ public final class FaultyMeetingStore implements MeetingStore {
 
     private final MeetingStore store;
     private final AtomicInteger questions = new AtomicInteger();
+    private final AtomicInteger arrivals = new AtomicInteger();
+    private final AtomicInteger withdrawals = new AtomicInteger();
     private final AtomicInteger left = new AtomicInteger();
     private volatile Fault fault = Fault.NONE;
     private volatile boolean muted;
@@ -62,6 +64,16 @@ public final class FaultyMeetingStore implements MeetingStore {
         return questions.get();
     }
 
+    /** Number of arrivals and their renewals that the store has answered. */
+    public int arrivals() {
+        return arrivals.get();
+    }
+
+    /** Number of withdrawals that the store has answered. */
+    public int withdrawals() {
+        return withdrawals.get();
+    }
+
     @Override
     public CompletionStage<LatchState> countDown(String name, int count, String participant, Duration memory) {
         return through(() -> store.countDown(name, count, participant, memory));
@@ -79,12 +91,12 @@ public final class FaultyMeetingStore implements MeetingStore {
 
     @Override
     public CompletionStage<BarrierState> arrive(String name, int parties, Arrival arrival, Duration lease, long seen) {
-        return through(() -> store.arrive(name, parties, arrival, lease, seen));
+        return through(() -> counted(arrivals, store.arrive(name, parties, arrival, lease, seen)));
     }
 
     @Override
     public CompletionStage<BarrierState> withdraw(String name, Arrival arrival) {
-        return through(() -> store.withdraw(name, arrival));
+        return through(() -> counted(withdrawals, store.withdraw(name, arrival)));
     }
 
     @Override
@@ -117,6 +129,11 @@ public final class FaultyMeetingStore implements MeetingStore {
                         .thenCompose(answer ->
                                 CompletableFuture.failedFuture(new OutcomeUnknownException("answer lost", null)));
         };
+    }
+
+    private static <T> CompletionStage<T> counted(AtomicInteger answers, CompletionStage<T> reply) {
+        reply.thenRun(answers::incrementAndGet);
+        return reply;
     }
 
     private Fault next() {

@@ -86,6 +86,8 @@ public final class FaultyStore implements LeaseStore {
     private final List<GrantListener> listeners = new CopyOnWriteArrayList<>();
     private final Queue<Runnable> arrived = new ConcurrentLinkedQueue<>();
     private final AtomicInteger wanted = new AtomicInteger();
+    private final AtomicInteger revoked = new AtomicInteger();
+    private final Map<Verb, Integer> answers = new ConcurrentHashMap<>();
     private volatile boolean deaf;
     private volatile boolean still;
 
@@ -167,6 +169,16 @@ public final class FaultyStore implements LeaseStore {
     /** Number of calls of this operation so far. */
     public int count(Verb verb) {
         return (int) calls.stream().filter(call -> call.verb() == verb).count();
+    }
+
+    /** Number of calls of this operation that the store has answered, even if a fault keeps the answer back. */
+    public int answered(Verb verb) {
+        return answers.getOrDefault(verb, 0);
+    }
+
+    /** Number of messages so far that a grant was revoked. */
+    public int revoked() {
+        return revoked.get();
     }
 
     /** Number of messages so far that another client wants what this one may retain. */
@@ -326,8 +338,13 @@ public final class FaultyStore implements LeaseStore {
         }
     }
 
-    private <T> CompletionStage<T> send(Verb verb, String name, OwnerId owner, Supplier<CompletionStage<T>> call) {
+    private <T> CompletionStage<T> send(Verb verb, String name, OwnerId owner, Supplier<CompletionStage<T>> real) {
         calls.add(new Call(verb, name, owner));
+        Supplier<CompletionStage<T>> call = () -> {
+            CompletionStage<T> reply = real.get();
+            reply.thenRun(() -> answers.merge(verb, 1, Integer::sum));
+            return reply;
+        };
         CompletableFuture<T> answer = new CompletableFuture<>();
         switch (faults.getOrDefault(verb, Fault.NONE)) {
             case NONE -> {
@@ -396,7 +413,10 @@ public final class FaultyStore implements LeaseStore {
 
             @Override
             public void revoked(String name, OwnerId owner, String by) {
-                deliver(() -> listener.revoked(name, owner, by));
+                deliver(() -> {
+                    listener.revoked(name, owner, by);
+                    revoked.incrementAndGet();
+                });
             }
 
             @Override
