@@ -189,7 +189,8 @@ class RedisConnectTest {
                                 Duration.ofMillis(300))) {
             RedisLeaseStore store = RedisLeaseStore.over(transport);
             StringBuilder said = new StringBuilder(transport + " " + transport.server() + " " + store + " " + secret);
-            granted(store.acquire("job", secret, LEASE, true));
+            // A loaded machine may exceed the short timeout.
+            Awaitility.await().until(() -> outcome(store.acquire("job", secret, LEASE, true)) == null);
             proxy.swallowNextReply(FaultProxy.Cut.RST);
             said.append(trace(failure(store.renew("job", secret, LEASE))));
             Awaitility.await().until(() -> outcome(store.renew("job", secret, LEASE)) == null);

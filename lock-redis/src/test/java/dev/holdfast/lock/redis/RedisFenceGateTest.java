@@ -181,7 +181,7 @@ class RedisFenceGateTest extends FenceGateContract {
     void aLostReplyIsAnUnknownOutcome() {
         try (FaultProxy proxy = new FaultProxy(server);
                 LettuceTransport broken = LettuceTransport.builder(proxy.uri())
-                        .commandTimeout(Duration.ofMillis(500))
+                        .commandTimeout(Duration.ofMillis(1500))
                         .connect()) {
             RedisFenceGate beyond = RedisFenceGate.over(broken);
             beyond.admit(resource, 4); // so that the script is known

@@ -57,7 +57,8 @@ class RedisMemberTest extends ScriptsOnServer {
     @Test
     @DisplayName("a member whose data was deleted stops voting for a while again")
     void aMemberWhoseDataWasDeletedDoesNotVote() {
-        LeaseStore member = voting(store.asMember(LONGEST));
+        // Long enough for the three refusals on a loaded machine.
+        LeaseStore member = voting(store.asMember(Duration.ofMillis(900)));
         granted(member);
         server.command("FLUSHALL");
         keepsOut(member);

@@ -188,8 +188,9 @@ class RedisStoreFaultTest {
         server.command("CLIENT", "PAUSE", "400", "WRITE");
         granted(store.acquire("job", a, LEASE, false));
         assertThat(Long.parseLong(server.command("PTTL", LOCK))).isGreaterThan(19_000);
-        server.command("CLIENT", "PAUSE", "1300", "WRITE");
+        server.command("CLIENT", "PAUSE", "30000", "WRITE");
         assertThat(failure(store.acquire("late", a, LEASE, false))).isInstanceOf(OutcomeUnknownException.class);
+        server.command("CLIENT", "UNPAUSE");
         Awaitility.await().until(() -> !failed(store.leave("late", a)));
         assertThat(server.command("EXISTS", Keys.of("late", "lock"))).isEqualTo("0");
     }
