@@ -82,10 +82,12 @@ class RedisExpiringPasswordTest {
             assertThat(server.connections()).as("connections").isEqualTo(connections);
             assertThat(lease.isHeld()).isTrue();
             // By the older protocol a connection ends its subscriptions for a moment.
-            assertThat(gaps.get() > 0).as("gaps are told").isEqualTo(ClientLibrary.chosen() != ClientLibrary.LETTUCE);
-            // A single message could fall into such a gap.
+            boolean hasGaps = ClientLibrary.chosen() != ClientLibrary.LETTUCE;
+            assertThat(gaps.get() > 0).as("gaps are told").isEqualTo(hasGaps);
+            server.publish("news", "hello");
             Awaitility.await().atMost(20, TimeUnit.SECONDS).until(() -> {
-                server.publish("news", "hello");
+                // The last message may have fallen into a gap.
+                if (hasGaps) server.publish("news", "hello");
                 return messages.tryAcquire();
             });
             lease.close();
