@@ -183,12 +183,6 @@ final class AcquireAttempt {
         this.yieldingLease = yields ? previousLease : null;
     }
 
-    /** Releases a lease that nobody holds before the name is requested. Only before the first request. */
-    void releaseFirst(StoreLease idle) {
-        staleOwners = List.of(idle.owner);
-        longestLease = StoreLease.longest(idle.options);
-    }
-
     /** As {@link LocalResource#resumed}. A clone of this process may wait under the same id, so no grant to it is used. */
     void resumed(List<Runnable> actions) {
         nextOwner = client.successorOf(owner);

@@ -372,9 +372,8 @@ final class LocalResource {
             storeLeases.remove(idle);
             idle.end();
             waiting.add(request);
-            AcquireAttempt next = attempt = new AcquireAttempt(this, client.nextOwner(request), idle, idle.mayYield());
-            if (!idle.mayYield()) next.releaseFirst(idle);
-            next.ask(actions);
+            attempt = new AcquireAttempt(this, client.nextOwner(request), idle, true);
+            attempt.ask(actions);
         }
     }
 

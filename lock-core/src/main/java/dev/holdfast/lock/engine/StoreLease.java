@@ -257,6 +257,7 @@ final class StoreLease implements Runnable {
     /** Whether the lease may stay here when this hold, the only one, has been released and nobody waits. */
     boolean mayBeRetained(Hold last, long now) {
         return owner.isRetaining()
+                && mayYield()
                 && !wanted
                 && now - startedAt < options.retention().toNanos()
                 && handOvers < tokens - 1

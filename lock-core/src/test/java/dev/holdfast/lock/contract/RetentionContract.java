@@ -8,6 +8,7 @@ import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.MultiLease;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.inspect.Inspector;
+import dev.holdfast.lock.internal.EngineLease;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.testing.FaultyStore.Fault;
 import dev.holdfast.lock.testing.FaultyStore.Verb;
@@ -84,6 +85,13 @@ public abstract class RetentionContract extends Contract {
         LockLease other = await(peer().lock(name, renewed()).acquireAsync());
         assertThat(other.isHeld()).isTrue();
         assertThat(peer.lock(name, retained()).tryAcquire()).isEmpty();
+    }
+
+    @Test
+    void aLockThatStaysTakenAfterItsReleaseIsNotRetained() {
+        Peer peer = peer();
+        ((EngineLease) peer.take(name, retained())).releaseAfter(leases(20));
+        assertThat(await(peer.lock(name, retained()).tryAcquireAsync())).isEmpty();
     }
 
     @Test
