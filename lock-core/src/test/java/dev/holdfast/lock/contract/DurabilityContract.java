@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.lock.Durability;
 import dev.holdfast.lock.DurabilityException;
-import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.MultiLease;
@@ -241,28 +240,22 @@ public abstract class DurabilityContract extends PermitContract {
     }
 
     @Test
-    void aClaimThatExpiredBeforeTheWaitForReplicasIsRequestedAgain() {
-        Peer holder = peer();
-        Lease held = holder.take(name, renewed());
-        Peer waiting = peer(client -> client.patience(Duration.ofSeconds(20)));
-        // A client uses a claim without asking the store once it has had so many answers.
-        for (int i = 0; i < 50; i++) waiting.take(name + i, renewed()).release();
-        int asked = waiting.wire().count(Verb.ACQUIRE);
-        waiting.wire().fault(Verb.SECURE, Fault.HELD_REQUEST);
-        // The renewal that makes a claim a full lease gets lost.
-        waiting.wire().fault(Verb.RENEW, Fault.LOST_REQUEST);
-        LeaseOptions brief = renewed().withDuration(leases(0.5)).withDurability(copies(ALL, leases(0.2)));
-        CompletionStage<LockLease> next = waiting.lock(name, brief).acquireAsync();
-        fixture.eventually("it waits", () -> waiting.wire().count(Verb.ACQUIRE) > asked);
-        fixture.passes(leases(0.01));
-        held.release();
-        fixture.eventually("its copies are to be waited for", () -> secured(waiting) == 1);
-        // Longer than a claim lasts where it is shorter than the lease.
-        fixture.passes(leases(0.35));
-        waiting.wire().fault(Verb.SECURE, Fault.NONE);
-        waiting.wire().fault(Verb.RENEW, Fault.NONE);
-        waiting.wire().letGo();
-        assertThat(await(next).isHeld()).isTrue();
-        assertThat(await(holder.lock(name, renewed()).tryAcquireAsync())).isEmpty();
+    void aGrantThatTheStoreLostBeforeTheWaitForReplicasIsRequestedAgain() {
+        Peer peer = peer();
+        peer.wire().fault(Verb.SECURE, Fault.HELD_REQUEST);
+        LeaseOptions options = durable().withDuration(lasting().duration());
+        CompletionStage<LockLease> next = peer.lock(name, options).acquireAsync();
+        fixture.eventually("it waits for copies", () -> secured(peer) == 1);
+        assertThat(await(fixture.store().leave(name, peer.wire().calls().get(0).owner())))
+                .isTrue();
+        LockLease other = peer().take(name, lasting());
+        fixture.eventually("the lock is requested again", () -> {
+            peer.wire().letGo();
+            return isDone(next) || peer.wire().answered(Verb.ACQUIRE) > 1;
+        });
+        assertThat(isDone(next)).isFalse();
+        peer.wire().fault(Verb.SECURE, Fault.NONE);
+        other.close();
+        assertThat(await(next).fencingToken()).isGreaterThan(other.fencingToken());
     }
 }
