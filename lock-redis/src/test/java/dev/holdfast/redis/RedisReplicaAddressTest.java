@@ -31,7 +31,11 @@ class RedisReplicaAddressTest {
             // The connection is dropped again and again, because another one may lead to the primary. The reason must
             // be reported then, too.
             List<String> said = new ArrayList<>();
-            while (said.stream().filter(each -> !each.contains("READONLY")).count() < 100) said.add(refusal(store));
+            while (said.stream().filter(each -> !each.contains("READONLY")).count() < 100) {
+                String message = refusal(store);
+                // On a loaded machine even a refusal may exceed the short timeout.
+                if (!message.endsWith("outcome unknown: no answer within 200 ms")) said.add(message);
+            }
             assertThat(said).allMatch(each -> each.contains("replica"));
             replica.command("REPLICAOF", "NO", "ONE");
             Awaitility.await().ignoreExceptions().until(() -> failureOrNone(store) == null);

@@ -213,7 +213,8 @@ final class TroubleProgram {
         });
         again(() -> holdfast.counter("once:1", CounterOptions.defaults().withExactlyOnce(true))
                 .increment());
-        again(() -> holdfast.rateLimiter("api:all", RateLimit.perSecond(2)).tryAcquire());
+        RateLimit hourly = RateLimit.of(1, Duration.ofHours(1));
+        again(() -> holdfast.rateLimiter("api:all", hourly).tryAcquire());
         Sequencer<String> parcels = Sequencer.on(
                 holdfast.counters(),
                 "parcels:1",

@@ -48,7 +48,7 @@ final class LivePageBrowserTest {
             run.expose(page);
             browser.width(1280);
             browser.open(page.url());
-            CompletableFuture<LiveState> running = CompletableFuture.supplyAsync(() -> execute(run, page));
+            CompletableFuture<LiveState> running = start(run, page);
             showsWhoHoldsAndWhoWaits(browser);
             buttonsAskFirst(browser);
             pausesAndResumes(browser);
@@ -210,7 +210,7 @@ final class LivePageBrowserTest {
             browser.width(1280);
             browser.scheme("light");
             browser.open(page.url());
-            CompletableFuture<LiveState> running = CompletableFuture.supplyAsync(() -> execute(run, page));
+            CompletableFuture<LiveState> running = start(run, page);
             browser.awaitTruth("document.querySelector('#phase.running') !== null");
             browser.awaitTruth("document.getElementById('events').textContent.includes('killed')");
             browser.run("document.getElementById('window').value = '10';"
@@ -228,11 +228,20 @@ final class LivePageBrowserTest {
         }
     }
 
-    private static LiveState execute(Run run, Page page) {
-        try {
-            return run.execute(page::publish);
-        } catch (Exception failure) {
-            throw new IllegalStateException(failure);
-        }
+    /** Returns when the workers have started, for which the run allows more time than the browser's waits do. */
+    private static CompletableFuture<LiveState> start(Run run, Page page) throws Exception {
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        CompletableFuture<LiveState> running = CompletableFuture.supplyAsync(() -> {
+            try {
+                return run.execute(state -> {
+                    page.publish(state);
+                    if (state.phase().equals("running")) started.complete(null);
+                });
+            } catch (Exception failure) {
+                throw new IllegalStateException(failure);
+            }
+        });
+        CompletableFuture.anyOf(started, running).get();
+        return running;
     }
 }
