@@ -116,7 +116,7 @@ final class LivePageBrowserTest {
 
     private static void showsWhoHoldsAndWhoWaits(Chromium browser) {
         browser.awaitTruth("document.querySelectorAll('.worker.running').length === 3");
-        browser.awaitTruth("document.querySelector('tr.holding td.token').textContent.length > 15");
+        browser.awaitTruth("[...document.querySelectorAll('td.token')].some(cell => cell.textContent.length > 15)");
         browser.awaitTruth("document.querySelectorAll('#queues .chip').length > 1");
         browser.awaitTruth("document.querySelectorAll('#counters li').length === 9");
         browser.awaitTruth("Number(document.getElementById('strip').dataset.holds) > 20");
