@@ -105,7 +105,7 @@ public abstract class Contract implements Binding {
      * refused renewal could overtake the notification of a force release.
      */
     protected LeaseOptions lasting() {
-        return isVirtual() ? renewed() : renewed().withDuration(leases(60));
+        return renewed().withDuration(leases(1, 60));
     }
 
     /** This part of the fixture's lease. */
