@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
@@ -153,7 +154,9 @@ public final class PrimaryTransport implements RedisTransport {
 
     private void giveUpConnecting() {
         Throwable reason = lastFailure;
-        if (reason != null) firstTraits.completeExceptionally(reason);
+        // A poll also times out while the JVM loads classes, and only the attempt's own timeout allows for that.
+        if (reason == null || reason.getCause() instanceof TimeoutException) return;
+        firstTraits.completeExceptionally(reason);
     }
 
     @Override

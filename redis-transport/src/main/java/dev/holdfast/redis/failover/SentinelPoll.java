@@ -2,6 +2,7 @@ package dev.holdfast.redis.failover;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -87,7 +88,7 @@ final class SentinelPoll {
             change.run();
             ended |= answers + failures == sentinels;
             if (newest != null && isAccepted(newest.epoch())) accepted = newest;
-            else if (ended) unresolved = unresolved(newest, failure);
+            else if (ended) unresolved = unresolved();
         } finally {
             lock.unlock();
         }
@@ -101,13 +102,14 @@ final class SentinelPoll {
         return ended || majoritySuffices && majority || highestEpochSeen >= 0 && epoch > highestEpochSeen;
     }
 
-    private static BackendUnavailableException unresolved(@Nullable SentinelView stale, @Nullable Throwable cause) {
-        if (stale != null)
+    private BackendUnavailableException unresolved() {
+        if (newest != null)
             return BackendUnavailableException.transientFailure(
                     "the only reachable Sentinels know only an old primary", null);
-        String message =
-                "no Sentinel says who the primary is" + (cause == null ? " in time" : ": " + cause.getMessage());
-        return cause == null || isTransient(cause)
+        Throwable cause = failure;
+        if (cause == null || failures < sentinels && isTransient(cause)) cause = new TimeoutException("timeout");
+        String message = "no Sentinel says who the primary is: " + cause.getMessage();
+        return isTransient(cause)
                 ? BackendUnavailableException.transientFailure(message, cause)
                 : BackendUnavailableException.permanentFailure(message, cause);
     }

@@ -7,14 +7,18 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.spi.TimeSource;
+import dev.holdfast.redis.failover.PrimaryTransport;
+import dev.holdfast.redis.failover.Sentinels;
 import dev.holdfast.redis.testing.FakeServer;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.SocketException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -46,16 +50,68 @@ class ConnectAttemptTest {
     @DisplayName("the time in which the JVM loads the client library does not count")
     void loadingClassesTakesNoTime() {
         Supplier<String> connecting = () -> {
-            for (int i = 0; i < 40; i++) {
-                loadClassAgain();
-                Blocking.atMost(Duration.ofMillis(20), new CompletableFuture<>());
-            }
+            loadClassesFor(Duration.ofMillis(800));
             return "there";
         };
-        // Only the first minute is exempt, and earlier tests in this JVM may have used it up.
+        assertThat(attemptAtStartup(Duration.ofMillis(400)).open(connecting, late -> {}))
+                .isEqualTo("there");
+    }
+
+    /** Polls time out after 1 s, so several do before the Sentinel's reply, which here is a refusal. */
+    @Test
+    void loadingClassesTakesNoTimeBehindSentinels() {
+        CompletableFuture<CommandConnection> slow = new CompletableFuture<>();
+        List<Supplier<CompletionStage<CommandConnection>>> both = List.of(() -> slow, ConnectAttemptTest::down);
+        new Thread(() -> {
+                    loadClassesFor(Duration.ofSeconds(3));
+                    slow.completeExceptionally(BackendUnavailableException.permanentFailure("wrong password", null));
+                })
+                .start();
+        assertThatThrownBy(() -> connectThrough(both, Duration.ofSeconds(2))).hasMessageEndingWith("wrong password");
+    }
+
+    @Test
+    void sentinelsThatAreDownAreNamedAsTheCause() {
+        assertThatThrownBy(() -> connectThrough(List.of(ConnectAttemptTest::down), Duration.ofMillis(500)))
+                .hasMessage("cannot connect to there: no Sentinel says who the primary is: Connection refused");
+    }
+
+    private static CompletionStage<CommandConnection> down() {
+        return CompletableFuture.failedFuture(new ConnectException("Connection refused"));
+    }
+
+    private static void connectThrough(List<Supplier<CompletionStage<CommandConnection>>> sentinels, Duration timeout) {
+        PrimaryTransport.connect(
+                        new Sentinels("primary", () -> sentinels, TimeSource.system()),
+                        new NeverConnects(),
+                        attemptAtStartup(timeout))
+                .close();
+    }
+
+    private static final class NeverConnects implements Connector {
+
+        @Override
+        public CompletionStage<CommandConnection> connect(Address to) {
+            throw new AssertionError("no Sentinel has named " + to);
+        }
+
+        @Override
+        public PubSubConnection openPubSub(Address from, Duration timeout) {
+            throw new AssertionError("no Sentinel has named " + from);
+        }
+    }
+
+    /** Only the first minute is exempt, and earlier tests in this JVM may have used it up. */
+    private static ConnectAttempt attemptAtStartup(Duration timeout) {
         long now = TimeSource.system().nanos();
-        var attempt = new ConnectAttempt("there", Duration.ofMillis(400), failure -> null, now, new StartupWork(now));
-        assertThat(attempt.open(connecting, late -> {})).isEqualTo("there");
+        return new ConnectAttempt("there", timeout, failure -> null, now, new StartupWork(now));
+    }
+
+    private static void loadClassesFor(Duration time) {
+        for (long millis = 0; millis < time.toMillis(); millis += 20) {
+            loadClassAgain();
+            Blocking.atMost(Duration.ofMillis(20), new CompletableFuture<>());
+        }
     }
 
     private static void loadClassAgain() {
