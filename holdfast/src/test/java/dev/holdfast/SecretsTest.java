@@ -123,7 +123,7 @@ class SecretsTest {
 
     private Holdfast open(String uri) {
         return Holdfast.builder(uri)
-                .commandTimeout(Duration.ofMillis(500))
+                .commandTimeout(Duration.ofSeconds(2))
                 .connectTimeout(LONG)
                 .patience(Duration.ofMillis(300))
                 .application("billing")

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +26,9 @@ import reactor.core.publisher.Sinks;
 class ReactiveTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(10);
+
+    /** Keeps a result that never completes from being garbage-collected before the test has seen its call. */
+    private static final AtomicReference<Object> COMPLETER = new AtomicReference<>();
 
     private final AnnotationConfigApplicationContext context = Beans.with(Orders.class);
     private final Orders orders = context.getBean(Orders.class);
@@ -63,12 +67,14 @@ class ReactiveTest {
 
         @Locked("never")
         public Mono<String> payNever() {
-            return Mono.never();
+            return Mono.create(COMPLETER::set);
         }
 
         @Locked("never")
         public CompletableFuture<String> payNeverElse() {
-            return new CompletableFuture<>();
+            CompletableFuture<String> payment = new CompletableFuture<>();
+            COMPLETER.set(payment);
+            return payment;
         }
 
         @Locked(value = "order:#{#id}", onBusy = OnBusy.SKIP)
@@ -155,7 +161,9 @@ class ReactiveTest {
         GuardedClient client = GuardedClient.of(holdfast);
         for (Runnable call : List.<Runnable>of(() -> orders.payNever().subscribe(), orders::payNeverElse)) {
             call.run();
-            Awaitility.await().until(() -> !client.running().isEmpty());
+            Awaitility.await()
+                    .until(() -> COMPLETER.get() != null && !client.running().isEmpty());
+            COMPLETER.set(null);
             Awaitility.await().until(() -> {
                 System.gc();
                 return client.running().isEmpty();

@@ -17,6 +17,7 @@ import dev.holdfast.redis.testing.FaultProxy;
 import dev.holdfast.redis.testing.RedisServer;
 import dev.holdfast.rig.Ports;
 import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisURI;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -50,15 +51,19 @@ class ConnectTest {
 
     @Test
     void closingEndsTheConnectionsButNotTheApplicationsClient() {
-        long others = server.command("CLIENT", "LIST").lines().count();
-        RedisClient client = RedisClient.create(server.uri());
+        RedisURI named = RedisURI.create(server.uri());
+        named.setClientName("closing");
+        RedisClient client = RedisClient.create(named);
         LettuceTransport transport = LettuceTransport.of(client);
         Subscription subscription = transport.subscribe("news", message -> {}, () -> {});
+        assertThat(server.command("CLIENT", "LIST").lines())
+                .filteredOn(line -> line.contains("name=closing"))
+                .hasSize(2);
         transport.close();
         subscription.close();
+        Awaitility.await().until(() -> !server.command("CLIENT", "LIST").contains("name=closing"));
         assertThat(client.connect().sync().ping()).isEqualTo("PONG");
         client.shutdown();
-        Awaitility.await().until(() -> server.command("CLIENT", "LIST").lines().count() == others);
     }
 
     @Test
