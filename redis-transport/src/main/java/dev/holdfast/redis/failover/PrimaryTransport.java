@@ -76,6 +76,7 @@ public final class PrimaryTransport implements RedisTransport {
     private final PrimaryResolver resolver;
     private final Connector connector;
     private final Duration connectTimeout;
+    private final long connectDeadline;
     private final MovableSubscriptions subscriptions = new MovableSubscriptions();
     private final CompletableFuture<ServerTraits> firstTraits = new CompletableFuture<>();
 
@@ -112,6 +113,7 @@ public final class PrimaryTransport implements RedisTransport {
         this.resolver = resolver;
         this.connector = connector;
         this.connectTimeout = connectTimeout;
+        this.connectDeadline = time.nanos() + connectTimeout.toNanos();
     }
 
     /**
@@ -142,21 +144,14 @@ public final class PrimaryTransport implements RedisTransport {
                 start(resolver, connector, attempt.timeout(), TimeSource.system(), CallbackExecutors.DEFAULT);
         String summary = "cannot connect to " + attempt.target();
         try {
-            // Slightly before the attempt's own timeout, whose exception would not contain the reason.
-            transport.time.schedule(attempt.remaining() * 9 / 10, transport::giveUpConnecting);
             attempt.await(transport.firstTraits, summary);
             return transport;
         } catch (RuntimeException e) {
+            // The attempt's timeout does not name the reason.
+            Throwable reason = transport.firstTraits.isDone() ? null : transport.lastFailure;
             transport.close();
-            throw e;
+            throw reason == null ? e : attempt.toException(reason, summary);
         }
-    }
-
-    private void giveUpConnecting() {
-        Throwable reason = lastFailure;
-        // A poll also times out while the JVM loads classes, and only the attempt's own timeout allows for that.
-        if (reason == null || reason.getCause() instanceof TimeoutException) return;
-        firstTraits.completeExceptionally(reason);
     }
 
     @Override
@@ -464,7 +459,9 @@ public final class PrimaryTransport implements RedisTransport {
 
     private void recordFailure(Throwable failure) {
         lastFailure = failure;
-        if (failure instanceof BackendUnavailableException refusal && !refusal.isTransient())
+        // A poll also times out while the JVM loads classes, and only the attempt's own timeout allows for that.
+        boolean overdue = time.nanos() - connectDeadline >= 0 && !(failure.getCause() instanceof TimeoutException);
+        if (overdue || failure instanceof BackendUnavailableException refusal && !refusal.isTransient())
             firstTraits.completeExceptionally(failure);
     }
 }

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
@@ -67,24 +68,46 @@ class ConnectAttemptTest {
                     slow.completeExceptionally(BackendUnavailableException.permanentFailure("wrong password", null));
                 })
                 .start();
-        assertThatThrownBy(() -> connectThrough(both, Duration.ofSeconds(2))).hasMessageEndingWith("wrong password");
+        assertThatThrownBy(() -> connectThrough(both, attemptAtStartup(Duration.ofMillis(1500))))
+                .hasMessageEndingWith("wrong password");
+    }
+
+    /** The retries load classes too, and must not extend the timeout. */
+    @Test
+    void sentinelsThatAreDownEndTheAttemptAtItsTimeout() {
+        AtomicInteger retries = new AtomicInteger();
+        List<Supplier<CompletionStage<CommandConnection>>> down = List.of(() -> {
+            retries.incrementAndGet();
+            loadClassesFor(Duration.ofMillis(200));
+            return down();
+        });
+        assertThatThrownBy(() -> connectThrough(down, attemptAtStartup(Duration.ofMillis(500))))
+                .hasMessage("cannot connect to there: no Sentinel says who the primary is: Connection refused");
+        assertThat(retries).hasValueLessThan(5);
     }
 
     @Test
-    void sentinelsThatAreDownAreNamedAsTheCause() {
-        assertThatThrownBy(() -> connectThrough(List.of(ConnectAttemptTest::down), Duration.ofMillis(500)))
-                .hasMessage("cannot connect to there: no Sentinel says who the primary is: Connection refused");
+    void theTimeoutNamesTheLastFailure() {
+        long now = TimeSource.system().nanos();
+        var longAfterStartup = new StartupWork(now - Duration.ofHours(1).toNanos());
+        var over = new ConnectAttempt(
+                "there",
+                Duration.ofMinutes(1),
+                failure -> null,
+                now - Duration.ofMinutes(1).toNanos(),
+                longAfterStartup);
+        assertThatThrownBy(() -> connectThrough(List.of(ConnectAttemptTest::down), over))
+                .hasMessageEndingWith("Connection refused");
     }
 
     private static CompletionStage<CommandConnection> down() {
         return CompletableFuture.failedFuture(new ConnectException("Connection refused"));
     }
 
-    private static void connectThrough(List<Supplier<CompletionStage<CommandConnection>>> sentinels, Duration timeout) {
+    private static void connectThrough(
+            List<Supplier<CompletionStage<CommandConnection>>> sentinels, ConnectAttempt attempt) {
         PrimaryTransport.connect(
-                        new Sentinels("primary", () -> sentinels, TimeSource.system()),
-                        new NeverConnects(),
-                        attemptAtStartup(timeout))
+                        new Sentinels("primary", () -> sentinels, TimeSource.system()), new NeverConnects(), attempt)
                 .close();
     }
 
