@@ -148,7 +148,7 @@ public final class PrimaryTransport implements RedisTransport {
             return transport;
         } catch (RuntimeException e) {
             // The attempt's timeout does not name the reason.
-            Throwable reason = transport.firstTraits.isDone() ? null : transport.lastFailure;
+            Throwable reason = Failures.isTransient(e) ? transport.lastFailure : null;
             transport.close();
             throw reason == null ? e : attempt.toException(reason, summary);
         }

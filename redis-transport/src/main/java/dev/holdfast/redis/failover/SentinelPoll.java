@@ -107,8 +107,9 @@ final class SentinelPoll {
             return BackendUnavailableException.transientFailure(
                     "the only reachable Sentinels know only an old primary", null);
         Throwable cause = failure;
-        if (cause == null || failures < sentinels && isTransient(cause)) cause = new TimeoutException("timeout");
-        String message = "no Sentinel says who the primary is: " + cause.getMessage();
+        String message =
+                "no Sentinel says who the primary is" + (cause == null ? " in time" : ": " + cause.getMessage());
+        if (cause == null || failures < sentinels && isTransient(cause)) cause = new TimeoutException();
         return isTransient(cause)
                 ? BackendUnavailableException.transientFailure(message, cause)
                 : BackendUnavailableException.permanentFailure(message, cause);

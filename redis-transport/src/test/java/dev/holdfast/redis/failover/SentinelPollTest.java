@@ -10,6 +10,7 @@ import dev.holdfast.redis.failover.PrimaryResolver.PrimaryStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
@@ -104,6 +105,14 @@ class SentinelPollTest {
         SentinelPoll silence = new SentinelPoll(3, -1);
         silence.end();
         assertThat(failure(silence).isTransient()).isTrue();
+    }
+
+    @Test
+    void aPollThatTimesOutNamesTheFailureOfAnotherSentinel() {
+        SentinelPoll poll = new SentinelPoll(3, -1);
+        poll.failed(BackendUnavailableException.transientFailure("Connection refused", null));
+        poll.end();
+        assertThat(failure(poll)).hasMessageEndingWith("Connection refused").hasCauseInstanceOf(TimeoutException.class);
     }
 
     @Test
