@@ -2,8 +2,6 @@ package dev.holdfast.lock.fence;
 
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,12 +77,6 @@ abstract class DatabaseServer implements AutoCloseable {
         return places.stream()
                 .filter(place -> Files.isExecutable(place.resolve(program)))
                 .findFirst();
-    }
-
-    static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     @Override

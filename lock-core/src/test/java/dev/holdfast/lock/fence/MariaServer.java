@@ -1,5 +1,6 @@
 package dev.holdfast.lock.fence;
 
+import dev.holdfast.rig.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ final class MariaServer extends DatabaseServer {
                         "--skip-test-db",
                         "--user=" + System.getProperty("user.name")),
                 data);
-        int port = freePort();
+        int port = Ports.free();
         Process server = run(
                 List.of(
                         programs.get().resolve("mariadbd").toString(),

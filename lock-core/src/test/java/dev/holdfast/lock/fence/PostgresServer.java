@@ -1,6 +1,7 @@
 package dev.holdfast.lock.fence;
 
 import dev.holdfast.rig.FoundServer;
+import dev.holdfast.rig.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ final class PostgresServer extends DatabaseServer {
         List<String> user = otherUser(data);
         Path initdb = found.path().resolveSibling("initdb");
         initialize(line(user, initdb, data, "-U", "postgres", "-A", "trust", "--no-sync"), data);
-        int port = freePort();
+        int port = Ports.free();
         Path postgres = found.path().resolveSibling("postgres");
         Process server = run(line(user, postgres, data, "-p", "" + port, "-h", "127.0.0.1", "-k", "", "-F"), data);
         PostgresServer started = new PostgresServer(data, port, server);

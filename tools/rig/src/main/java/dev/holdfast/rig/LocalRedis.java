@@ -91,7 +91,6 @@ public class LocalRedis implements AutoCloseable {
     private static boolean replies(URI uri, Machine machine) {
         long begun = System.nanoTime();
         while (System.nanoTime() - begun < PATIENCE.toNanos()) {
-            // Another server that won the race for the port would reply too; then this one has ended.
             boolean reply = hasReplied(uri);
             if (!machine.isAlive()) return false;
             if (reply) return true;

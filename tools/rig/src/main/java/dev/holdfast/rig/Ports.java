@@ -2,7 +2,9 @@ package dev.holdfast.rig;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.Proxy;
 import java.net.ServerSocket;
+import java.net.Socket;
 
 /** Addresses at which nobody listens. */
 public final class Ports {
@@ -12,10 +14,17 @@ public final class Ports {
 
     private Ports() {}
 
-    /** A port of 127.0.0.1 that nobody has at the moment. */
+    /**
+     * A port of 127.0.0.1 on which nobody listens. It is left in TIME_WAIT, so for about a minute the kernel assigns it
+     * to no other socket, while a server that sets SO_REUSEADDR can bind it.
+     */
     public static int free() {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
+        try (ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+                Socket client = new Socket(Proxy.NO_PROXY)) {
+            client.connect(listener.getLocalSocketAddress());
+            // The side that closes first enters TIME_WAIT.
+            listener.accept().close();
+            return listener.getLocalPort();
         } catch (IOException e) {
             throw Trouble.of("no free port: " + e.getMessage(), e);
         }
