@@ -15,8 +15,8 @@ public final class Ports {
     private Ports() {}
 
     /**
-     * A port of 127.0.0.1 on which nobody listens. It is left in TIME_WAIT, so for about a minute the kernel assigns it
-     * to no other socket, while a server that sets SO_REUSEADDR can bind it.
+     * A port of 127.0.0.1 on which nobody listens. It is left in TIME_WAIT, so for a minute Linux assigns it to no
+     * other socket, while a server that sets SO_REUSEADDR can bind it.
      */
     public static int free() {
         try (ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
