@@ -168,11 +168,15 @@ class RedisIdFaultTest extends RealClients {
     @EnumSource(Cut.class)
     @DisplayName("A lost answer leaves a gap, and the lease is requested again")
     void aLostAnswerIsAGap(Cut cut) {
-        FaultProxy proxy = closing(new FaultProxy(shared()));
+        RedisServer server = shared();
+        FaultProxy proxy = closing(new FaultProxy(server));
         IdSequence ids = ids(proxy.uri(), IdOptions.plain().withBlock(10).withLowWater(0));
         for (long i = 1; i <= 10; i++) assertThat(ids.next()).isEqualTo(i);
         proxy.swallowNextReply(cut);
-        assertThat(ids.next()).isEqualTo(21);
+        long next = ids.next();
+        // A block is also discarded if its request began before the reconnect and was sent after it.
+        assertThat(next).isIn(21L, 31L);
+        assertThat(server.command("GET", KEY)).isEqualTo("plain:0:" + (next + 10));
     }
 
     @ParameterizedTest
