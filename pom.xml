@@ -53,9 +53,7 @@
   </modules>
 
   <properties>
-    <!-- Who only installs the library does not wait for a check of its formatting. -->
     <skipTests>false</skipTests>
-    <spotless.check.skip>${skipTests}</spotless.check.skip>
     <!-- Whether the build need not search for a Redis. -->
     <holdfast.redis.given>${skipTests}</holdfast.redis.given>
     <!-- Where the repository is published. The profile release refuses this address, which cannot exist. -->
@@ -66,6 +64,10 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- A fixed timestamp makes the jars reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
+    <!-- The profiles lint and release check the Javadoc. -->
+    <doclint>none</doclint>
+    <!-- The phase in which the profile lint deletes compiled classes. -->
+    <holdfast.lint.clean>initialize</holdfast.lint.clean>
     <!-- Error Prone checks all sources but generated ones and those in .mvn/lint-exempt.properties. -->
     <holdfast.linter>-Xplugin:ErrorProne -XepExcludedPaths:.*/(generated-(test-)?sources/.*|java/dev/holdfast/(${holdfast.lint.exempt})[.]java)</holdfast.linter>
     <!-- Only a JDK from 22 on reads the nullness of type arguments from compiled classes. Before, NullAway would take every
@@ -198,47 +200,16 @@
           <version>3.16.0</version>
           <configuration>
             <compilerArgs>
-              <!-- Lettuce and others are automatic modules; that is not ours to mend. -->
-              <arg>-Xlint:all,-requires-automatic,-requires-transitive-automatic,-processing,-classfile</arg>
-              <arg>-Werror</arg>
               <!-- Else each new form of text + value costs a starting JVM the generation of code for it. -->
               <arg>-XDstringConcat=inline</arg>
-              <!-- The linter needs these two, and the internals of the compiler that .mvn/jvm.config opens. -->
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>2.42.0</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>0.14.4</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
           <executions>
-            <execution>
-              <id>default-compile</id>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <!-- Javadoc that names what is not there, or is not well-formed. What is missing, the profile release reports. -->
-                  <arg>-Xdoclint:all/protected,-missing</arg>
-                  <arg>${holdfast.linter} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.holdfast ${holdfast.lint.generics}</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
             <execution>
               <id>default-testCompile</id>
               <configuration>
                 <!-- As they run: on the class path, where they see what their module does not need. -->
                 <useModulePath>false</useModulePath>
-                <compilerArgs combine.children="append">
-                  <arg>${holdfast.linter} -Xep:NullAway:OFF</arg>
-                </compilerArgs>
               </configuration>
             </execution>
           </executions>
@@ -288,9 +259,6 @@
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.12.0</version>
           <configuration>
-            <!-- A summary that says what a method returns needs no tag beside it. -->
-            <doclint>all,-missing</doclint>
-            <failOnWarnings>true</failOnWarnings>
             <!-- Exported to modules of this project alone. -->
             <excludePackageNames>*.internal</excludePackageNames>
             <!-- javadoc:aggregate cannot mix named modules with those that have no module-info.java. -->
@@ -397,29 +365,6 @@
         <artifactId>maven-enforcer-plugin</artifactId>
       </plugin>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>properties-maven-plugin</artifactId>
-        <version>1.2.1</version>
-        <executions>
-          <execution>
-            <id>lint-exempt</id>
-            <phase>initialize</phase>
-            <goals>
-              <goal>read-project-properties</goal>
-            </goals>
-            <configuration>
-              <files>
-                <file>${maven.multiModuleProjectDirectory}/.mvn/lint-exempt.properties</file>
-              </files>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-      </plugin>
-      <plugin>
         <!-- Finds or fetches the Redis for the tests. Without one the build stops here, before the first module. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
@@ -447,10 +392,122 @@
 
   <profiles>
     <profile>
-      <!-- For editing and testing one module: compiles and lints only the files that have changed. -->
+      <!-- Linters, the format check and warnings as errors. They depend on javac's internals and on its set of warnings, so
+           a new JDK can break them. Users build from source, and must not need them. -->
+      <id>lint</id>
+      <properties>
+        <doclint>all,-missing</doclint>
+        <maven.javadoc.failOnWarnings>true</maven.javadoc.failOnWarnings>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <!-- Lettuce and others are automatic modules; that is not ours to mend. -->
+                  <arg>-Xlint:all,-requires-automatic,-requires-transitive-automatic,-processing,-classfile</arg>
+                  <arg>-Werror</arg>
+                  <!-- The linter needs these two, and the internals of the compiler that .mvn/jvm.config opens. -->
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>2.42.0</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>0.14.4</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+              <executions>
+                <execution>
+                  <id>default-compile</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <!-- Javadoc that names what is not there, or is not well-formed. What is missing, the profile release reports. -->
+                      <arg>-Xdoclint:all/protected,-missing</arg>
+                      <arg>${holdfast.linter} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.holdfast ${holdfast.lint.generics}</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+                <execution>
+                  <id>default-testCompile</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>${holdfast.linter} -Xep:NullAway:OFF</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <!-- The linter sees only what is compiled, and Maven would reuse the classes of a plain build. -->
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>lint-everything</id>
+                <phase>${holdfast.lint.clean}</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes>
+                        <include>classes/**</include>
+                        <include>test-classes/**</include>
+                        <include>generated-*sources/**</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>properties-maven-plugin</artifactId>
+            <version>1.2.1</version>
+            <executions>
+              <execution>
+                <id>lint-exempt</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>read-project-properties</goal>
+                </goals>
+                <configuration>
+                  <files>
+                    <file>${maven.multiModuleProjectDirectory}/.mvn/lint-exempt.properties</file>
+                  </files>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- For editing and testing one module: compiles (and, with the profile lint, lints) only the files that have changed. -->
       <id>quick</id>
       <properties>
         <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+        <holdfast.lint.clean>none</holdfast.lint.clean>
         <spotless.check.skip>true</spotless.check.skip>
         <enforcer.skip>true</enforcer.skip>
       </properties>
@@ -575,6 +632,10 @@
     <profile>
       <!-- What a public repository asks for. docs/releasing.md tells the steps. -->
       <id>release</id>
+      <properties>
+        <doclint>all,-missing</doclint>
+        <maven.javadoc.failOnWarnings>true</maven.javadoc.failOnWarnings>
+      </properties>
       <build>
         <plugins>
           <plugin>
