@@ -465,8 +465,8 @@ public class Holdfast implements AutoCloseable {
         }
 
         /**
-         * Sets the patience: for how long calls retry while the server does not carry out their requests. Default: 10 s,
-         * and longer for callers that are queued for a lock: see {@link Locks.Builder#patience}.
+         * Sets the patience: for how long calls retry while the server does not carry out their requests. The default of
+         * 10 s counts once for each outage; a value that is set here counts for each call.
          * See {@link Locks.Builder#patience(Duration)} and {@link Counters.Builder#patience(Duration)}.
          *
          * @param patience longer than zero, at most 365 days

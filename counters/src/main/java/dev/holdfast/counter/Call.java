@@ -26,6 +26,9 @@ class Call<T> extends CompletableFuture<T> {
 
     private final Function<Answer.Done, T> resultOf;
 
+    /** False for a call that keeps its whole retry timeout in a long outage. */
+    boolean mayFailFast = true;
+
     /** Position in the {@link Inbox}, from 1. */
     int depth;
 

@@ -12,6 +12,8 @@ import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.Retries;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -42,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>certainly not done, transient: its calls return to the queue and are sent again after a pause, until the
- *       patience of each call is over;
+ *       patience of each call is over. Calls that began in a {@linkplain Retries#failsFast long outage} are not sent again;
  *   <li>certainly not done, permanent: its calls fail;
  *   <li>perhaps done, a read: handled as certainly not done;
  *   <li>perhaps done, with a ticket: the same request is sent again after a pause, until the patience is over once
@@ -169,11 +171,13 @@ final class CommandPipeline {
     }
 
     private void failAll(@Nullable Call<?> head, Throwable failure) {
-        for (Call<?> call = head; call != null; call = call.next) {
-            call.fail(failure);
-            if (call.blocking) call.deliver();
-            else CallbackExecutors.run(engine.callbacks, call::deliver);
-        }
+        for (Call<?> call = head; call != null; call = call.next) fail(call, failure);
+    }
+
+    private void fail(Call<?> call, Throwable failure) {
+        call.fail(failure);
+        if (call.blocking) call.deliver();
+        else CallbackExecutors.run(engine.callbacks, call::deliver);
     }
 
     private void dequeue(Batch batch) {
@@ -277,6 +281,7 @@ final class CommandPipeline {
         }
         lastFailure = null;
         failures = 0;
+        engine.retries.recordReply();
         if (answer instanceof Answer.UnknownSession) return sessionLost(batch);
         settled = batch;
         if (answer instanceof Answer.Done done) batch.done(done);
@@ -309,6 +314,7 @@ final class CommandPipeline {
     }
 
     private boolean failed(Batch batch, Throwable cause) {
+        recordFailure(batch.first, cause, batch.sentAt);
         if (cause instanceof BackendUnavailableException refusal && !batch.unknown) {
             if (!refusal.isTransient()) {
                 fail(batch, cause);
@@ -358,25 +364,74 @@ final class CommandPipeline {
     /** Hands the driver's role to a timer. */
     private void pause(Throwable cause, Runnable retry) {
         lastFailure = cause;
-        engine.listener.repeated(name, cause);
-        engine.timers.at(engine.time.nanos() + Retries.PAUSES.nanos(failures++), retry);
+        long now = engine.time.nanos();
+        long pause = Retries.PAUSES.nanos(failures++);
+        // The next newcomers wait for this retry.
+        if (engine.retries.failsFast(cause, now) && failNewcomers(cause, now))
+            pause = Math.min(pause, Retries.FAIL_FAST_BACKOFF);
+        else engine.listener.repeated(name, cause);
+        engine.timers.at(now + pause, retry);
+    }
+
+    private void recordFailure(Call<?> first, Throwable cause, long sentAt) {
+        if (first.mayFailFast || first.next != null || !inbox.isEmpty()) engine.retries.recordFailure(cause, sentAt);
+    }
+
+    /** Removes the waiting calls that began in a long outage, and fails them after a backoff. Returns whether there were any. */
+    private boolean failNewcomers(Throwable cause, long now) {
+        appendInbox();
+        List<Call<?>> newcomers = new ArrayList<>();
+        for (Call<?> call = queue; call != null; call = call.next)
+            if (call.mayFailFast && engine.retries.failsFast(cause, call.arrivedAt)) newcomers.add(call);
+        if (newcomers.isEmpty()) return false;
+        Throwable failure = Failures.notDone(what(), Failures.NOT_RETRIED, cause);
+        // The timer comes first: if the driver throws, each call must still be known to it or to the queue.
+        engine.timers.at(now + Retries.FAIL_FAST_BACKOFF, () -> newcomers.forEach(call -> fail(call, failure)));
+        unlink(newcomers);
+        engine.listener.failed(name, newcomers.size(), failure);
+        return true;
+    }
+
+    private void appendInbox() {
+        Call<?> arrived = inbox.drain();
+        // The flag does not cover the calls that are now in front of them.
+        for (Call<?> call = arrived; call != null; call = call.next) call.allReorderable = false;
+        Call<?> last = queue;
+        while (last != null && last.next != null) last = last.next;
+        if (last == null) queue = arrived;
+        else last.next = arrived;
+    }
+
+    /** @param calls in the order of the queue */
+    private void unlink(List<Call<?>> calls) {
+        Call<?> previous = null;
+        Call<?> next = queue;
+        for (Call<?> call : calls) {
+            for (; next != call; next = next.next) previous = next;
+            next = call.next;
+            if (previous == null) queue = next;
+            else previous.next = next;
+            call.next = null;
+        }
     }
 
     private boolean openSession(CounterOptions options) {
         // Each attempt has an id of its own: if it arrives late, it opens a session that nobody uses.
         String id = Fresh.id();
+        long sentAt = engine.time.nanos();
         CompletableFuture<Void> opening =
                 Futures.ask(() -> engine.store.openSession(name, id, options.sessionRetention()));
-        return follow(opening, (unused, failure) -> sessionOpened(id, options, failure));
+        return follow(opening, (unused, failure) -> sessionOpened(id, options, sentAt, failure));
     }
 
-    private boolean sessionOpened(String id, CounterOptions options, @Nullable Throwable failure) {
+    private boolean sessionOpened(String id, CounterOptions options, long sentAt, @Nullable Throwable failure) {
         if (failure == null) {
             session = new Session(id, options.sessionRetention(), engine.time);
             return true;
         }
         Throwable cause = Futures.cause(failure);
         if (!(cause instanceof BackendUnavailableException refusal) || refusal.isTransient()) {
+            recordFailure(queue, cause, sentAt);
             pause(cause, this::drive);
             return false;
         }

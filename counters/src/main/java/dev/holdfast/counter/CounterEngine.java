@@ -1,9 +1,11 @@
 package dev.holdfast.counter;
 
+import dev.holdfast.counter.access.StepsAccess;
 import dev.holdfast.counter.spi.CounterStore;
 import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.internal.Headroom;
+import dev.holdfast.lock.internal.Retries;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.TimeSource;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +34,7 @@ final class CounterEngine {
     final TimeSource time;
     final Executor callbacks;
     final CounterListeners listener;
+    final Retries retries;
     final long patience;
 
     /** Runs the requests that need no pipeline, such as those for reservations. */
@@ -62,8 +65,9 @@ final class CounterEngine {
         this.time = settings.time;
         this.callbacks = callbacks;
         this.listener = new CounterListeners(callbacks, settings.listener);
-        this.patience = settings.patience.toNanos();
-        this.steps = new Steps(settings.time, settings.patience, callbacks, settings.backlog);
+        this.retries = new Retries(time, settings.patience);
+        this.patience = retries.patience().toNanos();
+        this.steps = StepsAccess.get().create(time, retries, callbacks, settings.backlog);
         this.idleSessions = new IdleSessions(settings.time);
         this.backlog = settings.backlog;
         this.pauses = pauseDetector();
@@ -76,6 +80,7 @@ final class CounterEngine {
         this.time = client.time;
         this.callbacks = client.callbacks;
         this.listener = client.listener;
+        this.retries = client.retries;
         this.patience = client.patience;
         this.steps = client.steps;
         this.idleSessions = new IdleSessions(client.time);

@@ -6,7 +6,6 @@ import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.BoundedExecutor;
 import dev.holdfast.lock.internal.CallbackExecutors;
-import dev.holdfast.lock.internal.Retries;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
@@ -228,7 +227,10 @@ public final class Counters implements AutoCloseable {
 
         final CounterStore store;
         CounterListener listener = new CounterListeners();
-        Duration patience = Retries.DEFAULT_PATIENCE;
+
+        @Nullable
+        Duration patience;
+
         TimeSource time = TimeSource.system();
         int backlog = 1 << 18;
 
@@ -253,6 +255,9 @@ public final class Counters implements AutoCloseable {
         /**
          * How long a call may wait in this client, both for its turn and for a store that certainly did not do it; 10 s
          * by default. An exactly-once change whose answer was lost is repeated for as long again.
+         *
+         * <p>The default counts once for each outage: when calls to a server have kept failing for 10 s, a new call gets one
+         * attempt, unless it finishes work, as a commit does. A value that is set here counts for each call.
          *
          * @param patience longer than zero, at most 365 days
          * @return this builder

@@ -1,5 +1,6 @@
 package dev.holdfast.counter;
 
+import dev.holdfast.counter.access.StepsAccess;
 import dev.holdfast.counter.internal.Timed;
 import dev.holdfast.counter.internal.Undo;
 import dev.holdfast.counter.spi.Bounds;
@@ -9,6 +10,7 @@ import dev.holdfast.counter.spi.ReservationStore.Verdict;
 import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.internal.AskedAt;
+import dev.holdfast.lock.internal.RetryLimit;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -49,7 +51,7 @@ final class Reservations {
     CompletionStage<Optional<Reservation>> reserve(long units, Duration lease) {
         ReservationId id = ReservationId.next(lease);
         DefaultReservation reservation = new DefaultReservation(this, id, units);
-        return secured(step(() -> store().reserve(name, bounds, id.text(), units, lease, expiry))
+        return secured(step(RetryLimit.NEW_CALL, () -> store().reserve(name, bounds, id.text(), units, lease, expiry))
                 .whenComplete((state, failure) -> {
                     if (failure != null && Steps.cause(failure) instanceof OutcomeUnknownException)
                         Undo.begin(steps.time(), lease, () -> settle(id.text(), false));
@@ -75,13 +77,14 @@ final class Reservations {
     }
 
     CompletionStage<State> settle(String id, boolean commit) {
-        CompletionStage<State> settled =
-                step(() -> store().settle(name, id, commit, retention, expiry)).thenApply(Timed::reply);
+        CompletionStage<State> settled = step(
+                        RetryLimit.NONE, () -> store().settle(name, id, commit, retention, expiry))
+                .thenApply(Timed::reply);
         return commit ? secured(settled) : settled;
     }
 
     CompletionStage<Timed<State>> renew(String id, Duration lease) {
-        return step(() -> store().renew(name, id, lease, expiry));
+        return step(RetryLimit.NONE, () -> store().renew(name, id, lease, expiry));
     }
 
     /** How much is certainly left of a lease that was requested then. */
@@ -98,8 +101,9 @@ final class Reservations {
         return engine.store.reservations();
     }
 
-    private CompletionStage<Timed<State>> step(Supplier<CompletionStage<State>> step) {
-        return steps.repeatable("counter \"" + name + '"', Timed.request(engine.time, step))
+    private CompletionStage<Timed<State>> step(RetryLimit limit, Supplier<CompletionStage<State>> step) {
+        return StepsAccess.get()
+                .submit(steps, "counter \"" + name + '"', true, limit, Timed.request(engine.time, step))
                 .thenApply(answer -> {
                     State state = answer.reply();
                     reportLapsed(state.lapsed());

@@ -1,5 +1,6 @@
 package dev.holdfast.counter;
 
+import dev.holdfast.counter.access.StepsAccess;
 import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.Durability;
 import dev.holdfast.lock.DurabilityException;
@@ -20,9 +21,10 @@ record Securing(String name, Durability wanted, CounterEngine engine) {
 
     /** Completes when all changes until now have their copies. They are made, so every failure is a {@link DurabilityException}. */
     CompletionStage<Void> copied() {
-        return engine.steps
-                .repeatable(
-                        "counter \"" + name + '"', () -> engine.store.secure(name, wanted.copies(), wanted.timeout()))
+        return StepsAccess.finishing(
+                        engine.steps,
+                        "counter \"" + name + '"',
+                        () -> engine.store.secure(name, wanted.copies(), wanted.timeout()))
                 .exceptionally(failure -> {
                     DurabilityException unconfirmed = DurabilityException.ofChange(name, wanted, new Copies(0, false));
                     unconfirmed.addSuppressed(Steps.cause(failure));

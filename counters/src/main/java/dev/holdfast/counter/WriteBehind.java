@@ -166,6 +166,8 @@ final class WriteBehind implements BufferedCounter {
         // executor.
         Operation addition = Operation.Add.of(chunk);
         Call<Long> call = new Call<>(options.counter(), true, engine.time.nanos(), addition, Answer.Done::value);
+        // The additions have been accepted, and the last flush is their last chance.
+        call.mayFailFast = false;
         call.whenComplete((value, failure) -> answered(flush, chunk, failure == null ? null : Steps.cause(failure)));
         engine.submit(name, call);
     }

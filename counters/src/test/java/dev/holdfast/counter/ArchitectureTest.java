@@ -89,7 +89,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule packagesHaveNoCycles =
-            Packages.withoutCycles("dev.holdfast.counter", "dev.holdfast.counter.spi");
+            Packages.withoutCycles("dev.holdfast.counter", "dev.holdfast.counter.access", "dev.holdfast.counter.spi");
 
     /** The internal package compares the clocks, to notice that the process was suspended or copied. */
     @ArchTest

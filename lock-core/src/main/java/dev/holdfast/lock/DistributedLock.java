@@ -53,7 +53,12 @@ public interface DistributedLock {
     DistributedLock withOptions(LeaseOptions options);
 
     /**
-     * Acquires the lock. Blocks until it is held, for as long as others hold it.
+     * Acquires the lock. Blocks until it is held, for as long as others hold it. Not reentrant: a holder that calls this
+     * waits for itself. By default the lease has a TTL of 30 s, and a watchdog renews it until the release.
+     *
+     * <p>In an outage the call retries for the {@linkplain Locks.Builder#patience(Duration) retry timeout} of 10 s, or for one
+     * lease if it was already queued, and then throws {@link BackendUnavailableException} or {@link OutcomeUnknownException}.
+     * Once calls have kept failing for 10 s, a new call throws after one attempt.
      *
      * @return the lease; close it to release the lock
      * @throws InterruptedException if the thread is interrupted; the lock is then not held
@@ -69,8 +74,13 @@ public interface DistributedLock {
     LockLease acquireUninterruptibly();
 
     /**
-     * Acquires the lock if it is free and nobody waits for it. Blocks for one round trip, unless it has to retry
-     * because the store fails. Behind a holder in this JVM it may block for a second.
+     * Acquires the lock if it is free and nobody waits for it. Blocks for one round trip; behind a holder in this JVM for a
+     * second at most. Not reentrant: a holder that calls this gets an empty result. By default the lease has a TTL of 30 s, and
+     * a watchdog renews it until the release.
+     *
+     * <p>In an outage the call retries for the {@linkplain Locks.Builder#patience(Duration) retry timeout} of 10 s, and then throws
+     * {@link BackendUnavailableException} or {@link OutcomeUnknownException}. Once calls have kept failing for 10 s, a new call
+     * throws after one attempt.
      *
      * @return the lease; empty if somebody else holds the lock or waits for it
      */
@@ -78,9 +88,9 @@ public interface DistributedLock {
 
     /**
      * Acquires the lock, and waits for it no longer than {@code wait}. The store is always asked once, so a slow first
-     * answer can make the call last longer.
+     * answer can make the call last longer. In an outage, a {@code wait} above zero also ends the retries.
      *
-     * @param wait at most 365 days; zero or less to try once
+     * @param wait at most 365 days; zero or less not to queue, as {@link #tryAcquire()}
      * @return the lease; empty if others held the lock for the whole time
      * @throws InterruptedException if the thread is interrupted; the lock is then not held
      */

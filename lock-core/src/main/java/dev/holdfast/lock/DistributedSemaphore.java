@@ -58,7 +58,8 @@ public interface DistributedSemaphore {
     }
 
     /**
-     * Acquires several permits, all or none. Blocks until they are held.
+     * Acquires several permits, all or none. Blocks until they are held. Not reentrant: each call takes further permits. The
+     * lease (30 s, with a watchdog) and outages are as for {@link DistributedLock#acquire()}.
      *
      * @param permits from 1 to the size
      * @return the lease; close it to return the permits

@@ -223,8 +223,11 @@ public final class Locks implements AutoCloseable {
 
         /**
          * Sets the patience: for how long an acquisition retries while the store fails, and for how long a release
-         * waits for its answer. Default: 10 s; and a caller that has been queued waits through an outage until its own
-         * timeout, or without one for a lease. A patience that is set here applies to queued callers too.
+         * waits for its answer. A value that is set here counts for each call, queued or not.
+         *
+         * <p>The default is 10 s, and counts once for each outage: when calls to a server have kept failing for that long, a
+         * new call gets one attempt. A caller that was queued before the outage waits until its own timeout, or without one
+         * for a lease.
          *
          * <p>A shorter wait of the caller ends sooner. A request that has been sent is awaited until the store's own
          * timeout, also beyond the patience.
@@ -256,8 +259,8 @@ public final class Locks implements AutoCloseable {
 
         /**
          * Sets the executor for callbacks: dependent stages, reports of lost leases, and some calls of the listener.
-         * Default: daemon threads of the library. They run 64 dependent stages at a time, and ten more per second while all
-         * of those block.
+         * Default: daemon threads of the library. A grant or an acknowledged release never waits for a thread. Other results
+         * share 64 threads, and ten more per second while all of those block.
          *
          * <p>Do not use an executor that may run a task on the submitting thread, such as a direct one or one with a
          * caller-runs policy: application code would then run on the client's timer thread and delay renewals.

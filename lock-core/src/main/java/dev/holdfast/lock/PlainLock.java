@@ -43,7 +43,8 @@ public interface PlainLock {
     PlainLock withOptions(LeaseOptions options);
 
     /**
-     * Acquires the lock. Blocks for as long as others hold it.
+     * Acquires the lock. Blocks for as long as others hold it. Not reentrant. The lease (30 s, with a watchdog) and outages
+     * are as for {@link DistributedLock#acquire()}.
      *
      * @return the lease; close it to release the lock
      * @throws InterruptedException if the thread is interrupted; the lock is then not held
@@ -58,7 +59,8 @@ public interface PlainLock {
     Lease acquireUninterruptibly();
 
     /**
-     * Acquires the lock if it is free, without waiting for its holder.
+     * Acquires the lock if it is free, without waiting for its holder. Not reentrant. The lease and outages are as for {@link
+     * DistributedLock#tryAcquire()}.
      *
      * @return the lease; empty if somebody else holds the lock, or another caller of this client waits for it
      */
@@ -67,7 +69,7 @@ public interface PlainLock {
     /**
      * Acquires the lock, and waits for it no longer than {@code wait}. A slow first reply can make the call last longer.
      *
-     * @param wait at most 365 days; zero or less to try once
+     * @param wait at most 365 days; zero or less not to wait, as {@link #tryAcquire()}
      * @return the lease; empty if the lock was held at each try
      * @throws InterruptedException if the thread is interrupted; the lock is then not held
      */

@@ -60,13 +60,13 @@ record LeaseSource(Blocking blocking, Function<Duration, CompletionStage<? exten
         return new LeaseSource(
                 wait -> {
                     boolean known = sizes.isSet(semaphore);
-                    if (!known) sizes.set(semaphore);
+                    if (!known) sizes.set(semaphore, wait);
                     try {
                         return once.acquire(wait);
                     } catch (SemaphoreSizeException e) {
                         // The server has lost its data since then, or forgotten the name.
                         if (!known) throw e;
-                        sizes.set(semaphore);
+                        sizes.set(semaphore, wait);
                         return once.acquire(wait);
                     }
                 },

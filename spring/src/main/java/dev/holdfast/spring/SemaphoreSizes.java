@@ -4,11 +4,19 @@ import dev.holdfast.lock.DistributedSemaphore;
 import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.PermitLease;
 import dev.holdfast.lock.SemaphoreSizeException;
+import dev.holdfast.lock.internal.Blocking;
+import dev.holdfast.lock.internal.Failures;
+import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.RetryLimit;
+import dev.holdfast.lock.internal.TimedResize;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives each semaphore the limit that this process knows, at its first use here. So the latest deployment decides. Processes
@@ -33,10 +41,25 @@ final class SemaphoreSizes {
         return size != null;
     }
 
-    /** Blocks for a round trip. */
-    void set(DistributedSemaphore semaphore) {
-        semaphore.resize(semaphore.size());
+    /** Blocks for a round trip. In an outage it retries as the acquisition would: a call that waits ends on an interrupt. */
+    void set(DistributedSemaphore semaphore, @Nullable Duration wait) throws InterruptedException {
+        if (semaphore instanceof TimedResize own) {
+            CompletableFuture<Void> resized = new CompletableFuture<>();
+            Futures.forward(own.resize(semaphore.size(), limit(wait, resized)), resized);
+            try {
+                if (Duration.ZERO.equals(wait)) Blocking.join(resized);
+                else Blocking.interruptibly(resized);
+            } catch (CompletionException e) {
+                throw Failures.thrown(e);
+            } finally {
+                resized.cancel(false);
+            }
+        } else semaphore.resize(semaphore.size());
         remember(semaphore);
+    }
+
+    private static RetryLimit limit(@Nullable Duration wait, CompletableFuture<?> call) {
+        return new RetryLimit(true, wait == null || wait.isZero() ? Long.MAX_VALUE : wait.toNanos(), call::isDone);
     }
 
     private void remember(DistributedSemaphore semaphore) {
@@ -54,7 +77,10 @@ final class SemaphoreSizes {
 
     private void setAndAcquire(
             DistributedSemaphore semaphore, Duration wait, CompletableFuture<Optional<PermitLease>> result) {
-        semaphore.resizeAsync(semaphore.size()).whenComplete((done, failure) -> {
+        CompletionStage<Void> resized = semaphore instanceof TimedResize own
+                ? own.resizeAsync(semaphore.size(), limit(wait, result))
+                : semaphore.resizeAsync(semaphore.size());
+        resized.whenComplete((done, failure) -> {
             if (failure != null) {
                 result.completeExceptionally(failure);
                 return;

@@ -91,12 +91,11 @@ final class Claim {
 
     private CompletionStage<Boolean> renew() {
         AskedAt now = AskedAt.now(time());
-        return context.step(key, () -> context.store.renew(key, owner, token, context.options.lease()))
-                .thenApply(reply -> {
-                    if (!(reply instanceof Mine)) return false;
-                    asked = now;
-                    return true;
-                });
+        return context.renew(key, owner, token).thenApply(reply -> {
+            if (!(reply instanceof Mine)) return false;
+            asked = now;
+            return true;
+        });
     }
 
     /** Whether the claim certainly lasts. If not, because this process stood still, {@link #confirm} asks the store. */

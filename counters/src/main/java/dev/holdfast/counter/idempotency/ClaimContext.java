@@ -1,6 +1,7 @@
 package dev.holdfast.counter.idempotency;
 
 import dev.holdfast.counter.UnexpectedValueException;
+import dev.holdfast.counter.access.StepsAccess;
 import dev.holdfast.counter.internal.Timed;
 import dev.holdfast.counter.internal.Undo;
 import dev.holdfast.counter.spi.ClaimStore;
@@ -47,6 +48,11 @@ final class ClaimContext {
     /** Runs a request to the store. All of them may be repeated. */
     CompletionStage<Reply> step(String key, Supplier<CompletionStage<Reply>> step) {
         return steps.repeatable(what(key), step).thenApply(reply -> checked(key, reply));
+    }
+
+    CompletionStage<Reply> renew(String key, String owner, long token) {
+        return StepsAccess.finishing(steps, what(key), () -> store.renew(key, owner, token, options.lease()))
+                .thenApply(reply -> checked(key, reply));
     }
 
     /** As {@link #step}, for what ends a claim: it is sent even if the client was closed during the work. */

@@ -6,6 +6,7 @@ import dev.holdfast.counter.spi.RateStore.Span;
 import dev.holdfast.counter.spi.RateStore.Take;
 import dev.holdfast.counter.spi.RateStore.Taken;
 import dev.holdfast.lock.internal.AskedAt;
+import dev.holdfast.lock.internal.RetryLimit;
 import dev.holdfast.lock.spi.Subscription;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -50,7 +51,9 @@ final class Admission extends CompletableFuture<Decision> {
     /** Sends the request. */
     void ask() {
         AskedAt asked = AskedAt.now(limiter.time());
-        limiter.send(remaining()).whenComplete((reply, failure) -> {
+        Take request = remaining();
+        long timeout = take.longestWait() == 0 ? Long.MAX_VALUE : TimeUnit.MICROSECONDS.toNanos(request.longestWait());
+        limiter.send(request, new RetryLimit(true, timeout, this::isDone)).whenComplete((reply, failure) -> {
             if (failure != null) completeExceptionally(failure);
             else if (reply instanceof Taken answer) answered(answer, asked);
             else if (reply instanceof RateStore.Refused refused) refuse(refused);

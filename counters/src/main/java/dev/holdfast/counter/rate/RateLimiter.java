@@ -2,12 +2,14 @@ package dev.holdfast.counter.rate;
 
 import dev.holdfast.counter.CounterListener;
 import dev.holdfast.counter.Counters;
+import dev.holdfast.counter.access.StepsAccess;
 import dev.holdfast.counter.spi.RateStore;
 import dev.holdfast.counter.spi.RateStore.Span;
 import dev.holdfast.counter.spi.RateStore.Take;
 import dev.holdfast.counter.spi.RateStore.Taken;
 import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.internal.Blocking;
+import dev.holdfast.lock.internal.RetryLimit;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
@@ -37,7 +39,8 @@ import java.util.concurrent.CompletionStage;
  * for another time.
  *
  * <p><b>Failure.</b> {@link dev.holdfast.lock.BackendUnavailableException}: the store was not reached within the
- * client's patience, or refused; no permits were taken. {@link dev.holdfast.lock.OutcomeUnknownException}: the answer
+ * client's patience or a {@code maxWait} above zero, or refused; no permits were taken.
+ * {@link dev.holdfast.lock.OutcomeUnknownException}: the answer
  * was lost; the call is not admitted and its permits may be used. The request is not repeated: one call takes permits
  * at most once. {@link dev.holdfast.counter.UnexpectedValueException}: the key holds data of another kind. {@link
  * IllegalStateException}: the client is closed, or was closed during the wait, and the permits were returned. The
@@ -286,8 +289,8 @@ public final class RateLimiter {
         return steps.settlingOnce(toString(), () -> store.giveBack(name, taken));
     }
 
-    CompletionStage<RateStore.Reply> send(Take take) {
-        return steps.atMostOnce(toString(), () -> store.take(take));
+    CompletionStage<RateStore.Reply> send(Take take, RetryLimit retries) {
+        return StepsAccess.get().submit(steps, toString(), false, retries, () -> store.take(take));
     }
 
     Steps steps() {

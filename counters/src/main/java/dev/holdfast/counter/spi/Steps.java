@@ -1,10 +1,12 @@
 package dev.holdfast.counter.spi;
 
+import dev.holdfast.counter.access.StepsAccess;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.Headroom;
 import dev.holdfast.lock.internal.Retries;
+import dev.holdfast.lock.internal.RetryLimit;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
@@ -24,6 +26,21 @@ import org.jspecify.annotations.Nullable;
  * #awaitAtMostPatience} and {@link #close} block.
  */
 public final class Steps {
+
+    static {
+        StepsAccess.register(new StepsAccess() {
+            @Override
+            public Steps create(TimeSource time, Retries retries, Executor callbacks, int backlog) {
+                return new Steps(retries, time, callbacks, backlog);
+            }
+
+            @Override
+            public <T> CompletionStage<T> submit(
+                    Steps steps, String what, boolean repeatable, RetryLimit limit, Supplier<CompletionStage<T>> step) {
+                return steps.submit(what, repeatable, limit, step);
+            }
+        });
+    }
 
     private final TimeSource time;
     private final Duration patience;
@@ -55,10 +72,14 @@ public final class Steps {
      * @param backlog how many requests and {@linkplain #endsOnClose waits} may be under way; further ones are rejected
      */
     public Steps(TimeSource time, Duration patience, Executor callbacks, int backlog) {
-        this.time = Check.notNull("time", time);
-        this.patience = Check.notNull("patience", patience);
+        this(new Retries(Check.notNull("time", time), Check.notNull("patience", patience)), time, callbacks, backlog);
+    }
+
+    private Steps(Retries retries, TimeSource time, Executor callbacks, int backlog) {
+        this.time = time;
+        this.patience = retries.patience();
         this.callbacks = Check.notNull("callbacks", callbacks);
-        this.retries = new Retries(time, patience);
+        this.retries = retries;
         this.backlog = Check.range("backlog", backlog, 1, Integer.MAX_VALUE);
     }
 
@@ -87,7 +108,7 @@ public final class Steps {
      * @return a stage with the answer
      */
     public <T> CompletionStage<T> repeatable(String what, Supplier<CompletionStage<T>> step) {
-        return submit(what, true, step);
+        return submit(what, true, RetryLimit.NEW_CALL, step);
     }
 
     /**
@@ -99,12 +120,12 @@ public final class Steps {
      * @return a stage with the answer
      */
     public <T> CompletionStage<T> atMostOnce(String what, Supplier<CompletionStage<T>> step) {
-        return submit(what, false, step);
+        return submit(what, false, RetryLimit.NEW_CALL, step);
     }
 
     /**
      * As {@link #repeatable}, for a request that ends or renews what was begun before: neither the backlog nor {@link
-     * #close} rejects it.
+     * #close} rejects it, and it keeps its whole retry timeout in a long outage.
      *
      * @param <T> the type of the answer
      * @param what as for {@link #repeatable}
@@ -129,16 +150,18 @@ public final class Steps {
 
     private <T> CompletionStage<T> settle(String what, boolean repeatable, Supplier<CompletionStage<T>> step) {
         pending.enterAnyway();
-        return run(what, repeatable, step);
+        return run(what, repeatable, RetryLimit.NONE, step);
     }
 
-    private <T> CompletionStage<T> submit(String what, boolean repeatable, Supplier<CompletionStage<T>> step) {
+    private <T> CompletionStage<T> submit(
+            String what, boolean repeatable, RetryLimit limit, Supplier<CompletionStage<T>> step) {
         RuntimeException refused = enter(what);
-        return refused == null ? run(what, repeatable, step) : CompletableFuture.failedFuture(refused);
+        return refused == null ? run(what, repeatable, limit, step) : CompletableFuture.failedFuture(refused);
     }
 
-    private <T> CompletionStage<T> run(String what, boolean repeatable, Supplier<CompletionStage<T>> step) {
-        CompletableFuture<T> result = retries.send(what, repeatable, step);
+    private <T> CompletionStage<T> run(
+            String what, boolean repeatable, RetryLimit limit, Supplier<CompletionStage<T>> step) {
+        CompletableFuture<T> result = retries.send(what, repeatable, limit, step);
         result.whenComplete((answer, failure) -> pending.leave());
         return result;
     }

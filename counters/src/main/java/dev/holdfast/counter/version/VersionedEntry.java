@@ -2,6 +2,7 @@ package dev.holdfast.counter.version;
 
 import dev.holdfast.counter.Codec;
 import dev.holdfast.counter.UnexpectedValueException;
+import dev.holdfast.counter.access.StepsAccess;
 import dev.holdfast.counter.spi.Payload;
 import dev.holdfast.counter.spi.RequestIds;
 import dev.holdfast.counter.spi.Steps;
@@ -88,7 +89,9 @@ record VersionedEntry<T>(VersionStore store, Steps steps, String name, Codec<T> 
      */
     private CompletionStage<VersionStore.Reply> send(VersionStore.Write write) {
         AtomicBoolean maybeWritten = new AtomicBoolean();
-        return steps.repeatable(
+        // A write finishes the work that began with the read, such as a step of a saga.
+        return StepsAccess.finishing(
+                        steps,
                         what(),
                         () -> store.write(write).whenComplete((reply, failure) -> {
                             if (failure != null && Steps.cause(failure) instanceof OutcomeUnknownException)

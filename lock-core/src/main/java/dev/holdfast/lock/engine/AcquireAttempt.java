@@ -13,6 +13,7 @@ import dev.holdfast.lock.internal.Backoff;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.PlainLeaseStore;
+import dev.holdfast.lock.internal.Retries;
 import dev.holdfast.lock.internal.SlowPolling;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.Kind;
@@ -169,6 +170,9 @@ final class AcquireAttempt {
     /** Whether the store may have this owner as a holder or in its queue. */
     private boolean mayBeInStore;
 
+    /** Whether a request was executed, or has an unknown outcome. If not, there is nothing to undo. */
+    private boolean mayBeExecuted;
+
     /** Whether an earlier request was granted or has failed, so that the owner may be the holder. */
     private volatile boolean mayHold;
 
@@ -256,9 +260,9 @@ final class AcquireAttempt {
         OwnerId next = nextOwner;
         if (next == null) return;
         OwnerId old = owner;
-        if (mayBeInStore)
+        if (mayBeInStore && mayBeExecuted)
             staleOwners = Stream.concat(staleOwners.stream(), Stream.of(old)).toList();
-        if (answers.failures() > 0) actions.add(() -> leave(old, true));
+        if (answers.failures() > 0 && mayBeExecuted) actions.add(() -> leave(old, true));
         owner = next;
         nextOwner = null;
         offered = 0;
@@ -319,9 +323,12 @@ final class AcquireAttempt {
             List<Runnable> actions) {
         // A step that is repeated after an error may have sent the request twice.
         if (question != inFlight) return;
+        // A yield may consist of several commands.
+        mayBeExecuted |= failure == null || yieldingLease != null || !Failures.isUnexecuted(Futures.cause(failure));
         inFlight = null;
         if (reply == null || reply instanceof Reply.Granted) mayHold = true;
         if (reply != null) {
+            client.retries.recordReply();
             if (staleOwners.isEmpty()) client.claims.replied(sent.nanos(), client.time.nanos());
             staleOwners = List.of();
             hasAnswered |= !(reply instanceof Reply.NotHolder);
@@ -401,15 +408,25 @@ final class AcquireAttempt {
             return;
         }
         long since = failingSince().nanos();
-        if (yieldingLease != null && now - since >= client.patience.toNanos())
+        List<AcquireRequest> requests = resource.waiting().all();
+        if (requests.stream().anyMatch(request -> !request.isCandidate))
+            client.retries.recordFailure(why, sent.nanos());
+        if (yieldingLease != null && (now - since >= client.patience.toNanos() || client.retries.failsFast(why, since)))
             actions.add(() -> yielded.complete(ReleaseOutcome.UNKNOWN));
-        for (AcquireRequest request : resource.waiting().all())
+        long pause = retryPause();
+        for (AcquireRequest request : requests) {
             if (request.givesUp(since, answers.wasBusy() || previousLease != null, now))
                 resource.waiting().dismiss(request, actions, () -> request.result.completeExceptionally(why));
+            else if (request.failsFast(why)) {
+                resource.waiting().dismiss(request, actions, () -> request.failAfterBackoff(why));
+                // The next newcomers wait for this retry.
+                pause = Math.min(pause, Retries.FAIL_FAST_BACKOFF);
+            }
+        }
         if (hasEnded()) return;
         resource.waiting().setTimeouts();
         client.timers.cancel(timer);
-        timer = client.timers.at(now + retryPause(), resource::poll);
+        timer = client.timers.at(now + pause, resource::poll);
     }
 
     /**
@@ -546,7 +563,7 @@ final class AcquireAttempt {
         if (inFlight != null) client.releases.expect(inFlight.handled = new CompletableFuture<>());
         boolean mayArriveLate = inFlight != null || answers.failures() > 0;
         for (OwnerId stale : staleOwners) actions.add(() -> leave(stale, true));
-        if (mayBeInStore || mayArriveLate)
+        if ((mayBeInStore || mayArriveLate) && (mayBeExecuted || inFlight != null))
             actions.add(() -> leave(owner, mayArriveLate).thenRun(() -> removed.complete(null)));
         else removed.complete(null);
     }

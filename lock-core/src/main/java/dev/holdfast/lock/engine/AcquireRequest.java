@@ -9,6 +9,7 @@ import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.Headroom;
+import dev.holdfast.lock.internal.Retries;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.Mode;
 import java.time.Duration;
@@ -141,7 +142,8 @@ final class AcquireRequest {
         if (hasOwnTimeout && isDue(now)) return true;
         long limit = client.patience.toNanos();
         boolean tries = !waits() || awaitsIdle;
-        if (queued && !tries && !client.isPatienceSet)
+        boolean isNewcomer = startedAt - outageBegan > 0 && !isCandidate;
+        if (queued && !isNewcomer && !tries && !client.isPatienceSet)
             limit = hasOwnTimeout
                     ? longestWait
                     : Math.max(limit, options.duration().toNanos());
@@ -149,6 +151,17 @@ final class AcquireRequest {
         if (tries && !options.minimumHold().isZero())
             limit = Math.min(limit, options.minimumHold().toNanos() / 2);
         return Math.min(now - outageBegan, now - startedAt) >= limit;
+    }
+
+    /** Whether this failure ends a call that began in a long outage. A candidate blocks no request, and stands by as usual. */
+    boolean failsFast(Throwable why) {
+        return !isCandidate && client.retries.failsFast(why, startedAt);
+    }
+
+    /** Fails a request that has left its queue. */
+    void failAfterBackoff(Throwable why) {
+        long due = client.time.nanos() + Retries.FAIL_FAST_BACKOFF;
+        client.timers.at(hasOwnTimeout && end() - due < 0 ? end() : due, () -> result.completeExceptionally(why));
     }
 
     long end() {
@@ -197,7 +210,7 @@ final class AcquireRequest {
         // Set by whichever comes first: the result of the call, or a caller that gives up.
         AtomicBoolean decided = new AtomicBoolean();
         submit();
-        result.whenComplete((hold, failure) -> client.callback(() -> {
+        result.whenComplete((hold, failure) -> client.callback(hold != null, () -> {
             if (future.isDone() || !decided.compareAndSet(false, true)) return;
             if (failure != null) future.completeExceptionally(failed(failure));
             else deliver(hold, leaseFactory, form, future);

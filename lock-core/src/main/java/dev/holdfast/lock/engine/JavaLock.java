@@ -48,8 +48,7 @@ class JavaLock implements Lock {
     public final boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
         Check.notNull("unit", unit);
         if (Thread.interrupted()) throw new InterruptedException();
-        if (time <= 0) return tryEnter();
-        Duration wait = Duration.ofNanos(unit.toNanos(time));
+        Duration wait = Duration.ofNanos(unit.toNanos(Math.max(0, time)));
         return tryEnter(wait.compareTo(Check.MAX_WAIT) < 0 ? wait : Check.MAX_WAIT);
     }
 

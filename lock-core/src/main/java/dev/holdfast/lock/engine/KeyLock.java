@@ -6,6 +6,7 @@ import dev.holdfast.lock.PlainLock;
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.ElectionLock;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.RetryLimit;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.Mode;
@@ -94,7 +95,9 @@ public final class KeyLock implements PlainLock, ElectionLock {
 
     @Override
     public boolean isHeld() {
-        return Futures.join(client.once(() -> client.store.permits(key(), 1))).available() == 0;
+        return Futures.join(client.retried(subject, RetryLimit.NEW_CALL, () -> client.store.permits(key(), 1)))
+                        .available()
+                == 0;
     }
 
     @Override

@@ -100,11 +100,16 @@ public abstract class LeaseHandle implements Lease, EngineLease {
 
     @Override
     public CompletionStage<ReleaseOutcome> releaseAsync() {
-        return onCallbacks(released().thenApply(outcome -> {
+        CompletableFuture<ReleaseOutcome> result = new CompletableFuture<>();
+        CompletableFuture<ReleaseOutcome> reported = released().thenApply(outcome -> {
             if (client().isHeard() || hold.trail != LockTracer.Trail.NONE)
                 client().events.offer(() -> reportRelease(outcome));
             return outcome;
-        }));
+        });
+        // An outage ends thousands of releases at once.
+        reported.whenComplete((outcome, failure) ->
+                client().callback(outcome != ReleaseOutcome.UNKNOWN, () -> Futures.forward(reported, result)));
+        return result.minimalCompletionStage();
     }
 
     @Override

@@ -21,6 +21,7 @@ import dev.holdfast.lock.internal.LeaseHolder;
 import dev.holdfast.lock.internal.Listeners;
 import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.internal.Retries;
+import dev.holdfast.lock.internal.RetryLimit;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.introspect.ClientQueries;
 import dev.holdfast.lock.spi.GrantListener;
@@ -100,6 +101,7 @@ public final class LockClient implements GrantListener, LeaseHolder {
     final EventQueue lossNotifications;
 
     final Shutdown shutdown;
+    final Retries retries;
     final Duration patience;
     final boolean isPatienceSet;
     final Duration tokenMemory;
@@ -111,7 +113,7 @@ public final class LockClient implements GrantListener, LeaseHolder {
     private final String id;
     final Executor callbacks;
 
-    /** For the results of asynchronous calls. Losses, release requests and inspections do not wait behind them. */
+    /** Bounded, for the results of asynchronous calls other than grants and releases. */
     private final Executor completions;
 
     private final @Nullable Listeners<LockListener> listeners;
@@ -137,6 +139,9 @@ public final class LockClient implements GrantListener, LeaseHolder {
     private final Subscription threads;
 
     private volatile boolean closed;
+
+    /** Valid once the client is closed. */
+    volatile long closedAt;
 
     /** Whether this is the client of the plain locks, which belongs to another client and has no subscription of its own. */
     final boolean isPlain;
@@ -183,7 +188,8 @@ public final class LockClient implements GrantListener, LeaseHolder {
                 this);
         this.listeners = listener == null ? null : new Listeners<>(LockListener.class, List.of(listener));
         this.tracer = tracer;
-        this.patience = patience == null ? Retries.DEFAULT_PATIENCE : patience;
+        retries = parent == null ? new Retries(time, patience) : parent.retries;
+        this.patience = retries.patience();
         isPatienceSet = patience != null;
         this.tokenMemory = tokenMemory;
         this.callbacks = callbacks;
@@ -363,9 +369,14 @@ public final class LockClient implements GrantListener, LeaseHolder {
         if (isHeard()) events.offer(() -> tell(event));
     }
 
-    /** Runs application code on the callback executor, where it cannot delay renewals. */
-    void callback(Runnable task) {
-        CallbackExecutors.run(completions, task);
+    /**
+     * Runs application code on the callback executor, where it cannot delay renewals.
+     *
+     * @param urgent true for a grant or an acknowledged release. These never wait for a thread: a lock stays taken meanwhile, and
+     *     the busy threads may be waiting for this very result
+     */
+    void callback(boolean urgent, Runnable task) {
+        CallbackExecutors.run(urgent ? callbacks : completions, task);
     }
 
     /** The same stage for the application's dependents, which run on the callback executor. */
@@ -498,6 +509,11 @@ public final class LockClient implements GrantListener, LeaseHolder {
         return closed ? CompletableFuture.failedFuture(closedException()) : Futures.ask(operation);
     }
 
+    /** As {@link #once}, with retries. The operation must be idempotent. */
+    <T> CompletableFuture<T> retried(Subject subject, RetryLimit limit, Supplier<CompletionStage<T>> operation) {
+        return retries.send(subject.toString(), true, limit, () -> once(operation));
+    }
+
     /** Calls an operation of the store without retries. Dependents of the stage run on the callback executor. */
     <T> CompletionStage<T> askOnce(Supplier<CompletionStage<T>> operation) {
         return onCallbacks(once(operation));
@@ -541,6 +557,7 @@ public final class LockClient implements GrantListener, LeaseHolder {
     }
 
     private void revokeAll() {
+        if (!closed) closedAt = time.nanos();
         closed = true;
         resources.values().forEach(LocalResource::close);
     }

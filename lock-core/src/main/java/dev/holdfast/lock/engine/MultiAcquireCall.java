@@ -14,6 +14,7 @@ import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.Deadline;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.Retries;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.Mode;
 import dev.holdfast.lock.spi.OwnerId;
@@ -121,7 +122,7 @@ public final class MultiAcquireCall {
     public <T> CompletionStage<T> async(Function<Optional<List<LeaseHandle.OfLock>>, T> form) {
         start();
         CompletableFuture<T> future = new CompletableFuture<>();
-        result.whenComplete((holds, failure) -> client.callback(() -> {
+        result.whenComplete((holds, failure) -> client.callback(failure == null && holds.isPresent(), () -> {
             if (failure != null) future.completeExceptionally(Futures.cause(failure));
             else if (future.isDone()) holds.ifPresent(this::undo);
             else
@@ -206,6 +207,7 @@ public final class MultiAcquireCall {
         Duration lease = StoreLease.longest(options);
         AskedAt sent = AskedAt.now(client.time);
         after(Futures.ask(() -> client.store.acquireAll(names, owners, lease)), (grants, failure) -> {
+            if (failure == null) client.retries.recordReply();
             if (failure != null) notTaken(names, owners, sent, Futures.cause(failure));
             else if (grants.size() == names.size()) taken(requests, owners, grants, sent.plus(lease));
             // The store says whether a name may only be retained, here or elsewhere. Otherwise a caller that does
@@ -226,6 +228,7 @@ public final class MultiAcquireCall {
 
     /** Goes on one name after the other, which retries within the client's patience and reports a failure that persists. */
     private void notTaken(List<String> names, List<OwnerId> owners, AskedAt sent, Throwable failure) {
+        client.retries.recordFailure(failure, sent.nanos());
         // As for names in several slots of a cluster.
         together &= !(failure instanceof UnsupportedOperationException);
         if (failure instanceof BackendUnavailableException || failure instanceof UnsupportedOperationException) {
@@ -238,6 +241,10 @@ public final class MultiAcquireCall {
                 .mapToObj(i ->
                         RetryingRelease.leaveAgain(client, names.get(i), owners.get(i), StoreLease.longest(options)))
                 .toList();
+        if (client.retries.failsFast(failure, startedAt)) {
+            client.timers.at(client.time.nanos() + Retries.FAIL_FAST_BACKOFF, () -> next(() -> fail(failure)));
+            return;
+        }
         after(withinTimeout(CompletableFuture.allOf(undone.toArray(CompletableFuture<?>[]::new))), (done, never) -> {
             boolean unanswered =
                     undone.stream().anyMatch(each -> each.getNow(ReleaseOutcome.UNKNOWN) == ReleaseOutcome.UNKNOWN);

@@ -113,7 +113,7 @@ public final class NamedReadWriteLock implements DistributedReadWriteLock {
     private <T> CompletableFuture<T> forCaller(
             CompletableFuture<Optional<LockLease>> conversion, Function<Optional<LockLease>, T> leaseFactory) {
         CompletableFuture<T> future = new CompletableFuture<>();
-        conversion.whenComplete((lease, failure) -> client.callback(() -> {
+        conversion.whenComplete((lease, failure) -> client.callback(failure == null && lease.isPresent(), () -> {
             if (failure != null) future.completeExceptionally(Futures.cause(failure));
             else if (!future.complete(leaseFactory.apply(lease))) lease.ifPresent(Lease::releaseAsync);
         }));

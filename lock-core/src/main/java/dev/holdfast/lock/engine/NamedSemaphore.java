@@ -5,19 +5,21 @@ import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.PermitLease;
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.RetryLimit;
+import dev.holdfast.lock.internal.TimedResize;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.Mode;
 import dev.holdfast.lock.spi.Permits;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A semaphore. Permits are acquired by an {@link AcquireRequest}; its other operations go straight to the store. */
-public final class NamedSemaphore implements DistributedSemaphore {
+public final class NamedSemaphore implements DistributedSemaphore, TimedResize {
 
     /** Most permits that a semaphore can have. */
     public static final int MAX_SIZE = 1_000_000;
@@ -95,22 +97,33 @@ public final class NamedSemaphore implements DistributedSemaphore {
 
     @Override
     public int availablePermits() {
-        return Futures.join(client.once(this::permits)).available();
+        return Futures.join(permits()).available();
     }
 
     @Override
     public CompletionStage<Integer> availablePermitsAsync() {
-        return client.askOnce(this::permits).thenApply(Permits::available);
+        return client.onCallbacks(permits()).thenApply(Permits::available);
     }
 
     @Override
     public void resize(int newSize) {
-        Futures.join(client.once(resizing(newSize)));
+        Futures.join(resize(newSize, RetryLimit.NEW_CALL));
+    }
+
+    @Override
+    public CompletableFuture<Void> resize(int newSize, RetryLimit limit) {
+        Check.range("size", newSize, 1, MAX_SIZE);
+        return client.retried(subject(), limit, () -> client.store.resize(name, newSize));
     }
 
     @Override
     public CompletionStage<Void> resizeAsync(int newSize) {
-        return client.askOnce(resizing(newSize));
+        return resizeAsync(newSize, RetryLimit.NEW_CALL);
+    }
+
+    @Override
+    public CompletableFuture<Void> resizeAsync(int newSize, RetryLimit limit) {
+        return client.onCallbacks(resize(newSize, limit));
     }
 
     @Override
@@ -119,17 +132,15 @@ public final class NamedSemaphore implements DistributedSemaphore {
     }
 
     private CompletionStage<Permits> permits() {
-        return client.store.permits(name, size);
+        return client.retried(subject(), RetryLimit.NEW_CALL, () -> client.store.permits(name, size));
     }
 
-    private Supplier<CompletionStage<Void>> resizing(int newSize) {
-        Check.range("size", newSize, 1, MAX_SIZE);
-        return () -> client.store.resize(name, newSize);
+    private Subject subject() {
+        return new Subject(Kind.SEMAPHORE, name);
     }
 
     private AcquireRequest request(int permits, @Nullable Duration wait, @Nullable Thread thread) {
         Mode mode = Mode.permits(Check.range("permits", permits, 1, size), size);
-        Subject subject = new Subject(Kind.SEMAPHORE, name);
-        return new AcquireRequest(client, subject, mode, options, wait, thread, options.interruptOnLoss());
+        return new AcquireRequest(client, subject(), mode, options, wait, thread, options.interruptOnLoss());
     }
 }

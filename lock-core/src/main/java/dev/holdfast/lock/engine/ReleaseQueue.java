@@ -228,8 +228,7 @@ final class ReleaseQueue {
     private static CompletableFuture<?> report(
             RetryingRelease one, CompletionStage<Boolean> stage, AtomicBoolean answered) {
         return stage.handle((wasHolder, failure) -> {
-                    if (failure == null) answered.set(true);
-                    one.answered(wasHolder, failure);
+                    if (one.answered(wasHolder, failure)) answered.set(true);
                     return one;
                 })
                 .toCompletableFuture();

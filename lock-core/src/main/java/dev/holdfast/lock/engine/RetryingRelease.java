@@ -3,6 +3,7 @@ package dev.holdfast.lock.engine;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.Retries;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.spi.OwnerId;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * the client was closed.
  *
  * <p>Invariant: the caller's future completes within the client's patience, unless a question is in flight then, which is
- * waited for. If there is no answer the outcome is {@link ReleaseOutcome#UNKNOWN}, and the retries go on.
+ * waited for. If there is no answer the outcome is {@link ReleaseOutcome#UNKNOWN}, and the retries go on. In a
+ * {@linkplain Retries#failsFast long outage} the caller waits for one attempt, and a closing client makes one more.
  *
  * <p>Failure case: an abandoned question may reach the store <em>after</em> the release, if it sits in a socket that the
  * server has not read yet while the release took another connection. An owner with such a question is therefore released
@@ -54,6 +56,8 @@ final class RetryingRelease {
     /** Whether a question is in flight. Its answer is waited for even beyond the patience. */
     private volatile boolean inFlight;
 
+    private long sentAt;
+    private boolean wasSentAfterClose;
     private TimerQueue.@Nullable Timer patienceTimer;
 
     private RetryingRelease(
@@ -155,18 +159,19 @@ final class RetryingRelease {
 
     /**
      * Whether no release is needed any more: the owner has expired in the store, or the client is closed and its patience
-     * is over.
+     * is over. With the default patience, a closing client tries at least once.
      */
     boolean isOver() {
         long since = client.time.nanos() - startedAt;
-        boolean over = since >= lease.toNanos() || (client.isClosed() && since >= client.patience.toNanos());
+        boolean closed = client.isPatienceSet ? client.isClosed() : wasSentAfterClose;
+        boolean over = since >= lease.toNanos() || (closed && since >= client.patience.toNanos());
         if (over) outcome.complete(ReleaseOutcome.UNKNOWN);
         return over;
     }
 
     /** Sends the release as a command of its own. */
     CompletionStage<Boolean> ask() {
-        inFlight = true;
+        markSent();
         long delay = millisKept();
         return Futures.ask(() -> delay > 0
                 ? client.store.leaveAfter(name, owner, Duration.ofMillis(delay))
@@ -175,19 +180,21 @@ final class RetryingRelease {
 
     /** The release as part of a batch. The caller has to send it. */
     LeaseStore.Leave leave() {
-        inFlight = true;
+        markSent();
         return new LeaseStore.Leave(name, owner);
     }
 
-    void answered(@Nullable Boolean wasHolder, @Nullable Throwable failure) {
+    private void markSent() {
+        sentAt = failures == 0 ? startedAt : client.time.nanos();
+        wasSentAfterClose = client.isClosed();
+        inFlight = true;
+    }
+
+    /** Returns false if the store is to be left alone for a backoff. */
+    boolean answered(@Nullable Boolean wasHolder, @Nullable Throwable failure) {
         inFlight = false;
-        if (failure != null) {
-            failures++;
-            if (isOver()) return;
-            awaitPatience();
-            client.releases.addFailed(this);
-            return;
-        }
+        if (failure != null) return !retryAfter(Futures.cause(failure)) && wasSentAfterClose;
+        client.retries.recordReply();
         client.timers.cancel(patienceTimer);
         if (!client.tokenMemory.equals(Locks.MAX_TOKEN_MEMORY) || (storeLease != null && storeLease.isFromTheFuture()))
             client.store.keepNumber(name, owner.mode().kind(), client.tokenMemory);
@@ -197,6 +204,24 @@ final class RetryingRelease {
                         : storeLease.outcome(Boolean.TRUE.equals(wasHolder), repeated || failures > 0));
         if (storeLease != null) client.recentReleases.add(name, storeLease, keptUntil);
         if (repeats-- > 0) client.timers.at(client.time.nanos() + BETWEEN_REPEATS, this::repeat);
+        return true;
+    }
+
+    /** Returns whether the release is retried. */
+    private boolean retryAfter(Throwable cause) {
+        failures++;
+        if (storeLease != null && !outcome.isDone()) {
+            client.retries.recordFailure(cause, sentAt);
+            if (client.retries.failsFast(cause, startedAt)) outcome.complete(ReleaseOutcome.UNKNOWN);
+        }
+        if (isOver() || (wasSentAfterClose && client.retries.failsFast(cause, client.closedAt))) {
+            client.timers.cancel(patienceTimer);
+            outcome.complete(ReleaseOutcome.UNKNOWN);
+            return false;
+        }
+        awaitPatience();
+        client.releases.addFailed(this);
+        return true;
     }
 
     private void awaitPatience() {

@@ -1,12 +1,12 @@
 package dev.holdfast.lock.internal;
 
-import dev.holdfast.lock.HoldfastException;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the requests of a client's callers to its store, and repeats them while the store fails, until the client's
@@ -20,6 +20,9 @@ import java.util.function.Supplier;
  *   <li>perhaps done: the request is sent again only if it is repeatable. From then on the outcome is unknown until the
  *       store has answered, whatever later attempts fail with.
  * </ul>
+ *
+ * <p>The default retry timeout counts once for each outage, so that callers do not use up the application's threads: see {@link
+ * #failsFast}. Acquisitions, releases and counter pipelines retry by themselves, and apply the same rule through that method.
  */
 public final class Retries {
 
@@ -29,14 +32,50 @@ public final class Retries {
     /** The pauses between attempts. */
     public static final Backoff PAUSES = new Backoff(Duration.ofMillis(5), Duration.ofMillis(320));
 
+    /** How long a call that {@linkplain #failsFast fails fast} waits after its attempt, so that a retry loop does not spin. */
+    public static final long FAIL_FAST_BACKOFF = Duration.ofMillis(50).toNanos();
+
     private final TimeSource time;
     private final Duration patience;
     private final TimerQueue timers;
 
-    public Retries(TimeSource time, Duration patience) {
+    /** For stores whose failures name no server. Null if the user has set the retry timeout, which then counts for each call. */
+    private final @Nullable OutageClock storeClock;
+
+    /** @param patience null for the default */
+    public Retries(TimeSource time, @Nullable Duration patience) {
         this.time = time;
-        this.patience = patience;
+        this.patience = patience == null ? DEFAULT_PATIENCE : patience;
+        this.storeClock = patience == null ? new OutageClock() : null;
         this.timers = new TimerQueue(time);
+    }
+
+    /** {@return the retry timeout} */
+    public Duration patience() {
+        return patience;
+    }
+
+    /** The store has executed a request. */
+    public void recordReply() {
+        if (storeClock != null) storeClock.reset();
+    }
+
+    /** A request that a caller waits for has failed. Background work is not recorded, so a lone call gets the whole timeout. */
+    public void recordFailure(Throwable cause, long sentAt) {
+        OutageClock clock = clockOf(cause);
+        if (clock != null) clock.recordFailure(sentAt, time.nanos());
+    }
+
+    /** {@return whether this failure ends a call: when it began, calls to its server had kept failing for the default timeout} */
+    public boolean failsFast(Throwable cause, long callBegan) {
+        OutageClock clock = clockOf(cause);
+        return clock != null && clock.wasLongAt(callBegan);
+    }
+
+    private @Nullable OutageClock clockOf(Throwable cause) {
+        if (storeClock == null || !Failures.isTransient(cause)) return null;
+        OutageClock server = OutageClock.attachedTo(cause);
+        return server == null ? storeClock : server;
     }
 
     /**
@@ -46,8 +85,9 @@ public final class Retries {
      * @param repeatable whether the request has the same effect when it is executed twice
      * @param request called for each attempt
      */
-    public <T> CompletableFuture<T> send(String what, boolean repeatable, Supplier<CompletionStage<T>> request) {
-        Attempts<T> attempts = new Attempts<>(what, repeatable, request);
+    public <T> CompletableFuture<T> send(
+            String what, boolean repeatable, RetryLimit limit, Supplier<CompletionStage<T>> request) {
+        Attempts<T> attempts = new Attempts<>(what, repeatable, limit, request);
         attempts.send();
         return attempts.result;
     }
@@ -58,40 +98,56 @@ public final class Retries {
 
         private final String what;
         private final boolean repeatable;
+        private final RetryLimit limit;
         private final Supplier<CompletionStage<T>> request;
         private final CompletableFuture<T> result = new CompletableFuture<>();
         private final long startedAt = time.nanos();
         private int failures;
         private boolean unknown;
 
-        private Attempts(String what, boolean repeatable, Supplier<CompletionStage<T>> request) {
+        private Attempts(String what, boolean repeatable, RetryLimit limit, Supplier<CompletionStage<T>> request) {
             this.what = what;
             this.repeatable = repeatable;
+            this.limit = limit;
             this.request = request;
         }
 
         private void send() {
+            long sentAt = failures == 0 ? startedAt : time.nanos();
             Futures.ask(request).whenComplete((answer, failure) -> {
-                if (failure == null) result.complete(answer);
-                else timers.insistOn(() -> failed(Futures.cause(failure)));
+                if (failure == null) {
+                    recordReply();
+                    result.complete(answer);
+                } else timers.insistOn(() -> failed(Futures.cause(failure), sentAt));
             });
         }
 
-        private void failed(Throwable cause) {
+        private void failed(Throwable cause, long sentAt) {
+            if (limit.failsFast()) recordFailure(cause, sentAt);
+            long now = time.nanos();
+            long left = limit.timeoutNanos() - (now - startedAt);
             unknown |= cause instanceof OutcomeUnknownException;
             // Once the outcome is unknown, a refusal does not settle it.
             boolean mayPass = Failures.isTransient(cause) || (unknown && Failures.isOutage(cause));
             if (!mayPass) result.completeExceptionally(cause);
-            else if ((unknown && !repeatable) || time.nanos() - startedAt >= patience.toNanos())
-                result.completeExceptionally(outOfPatience(cause));
-            else timers.at(time.nanos() + PAUSES.nanos(failures++), this::send);
+            else if ((unknown && !repeatable) || now - startedAt >= patience.toNanos())
+                giveUp(cause, "not done within " + Durations.text(patience));
+            else if (limit.failsFast() && failsFast(cause, startedAt))
+                timers.at(now + Math.min(left, FAIL_FAST_BACKOFF), () -> giveUp(cause, Failures.NOT_RETRIED));
+            else timers.at(now + Math.min(left, PAUSES.nanos(failures++)), () -> retry(cause));
         }
 
-        private HoldfastException outOfPatience(Throwable cause) {
-            String reason = String.valueOf(cause.getMessage());
-            return unknown
-                    ? Failures.outcomeUnknown(what, reason, cause)
-                    : Failures.notDoneWithin(patience, what, reason, cause);
+        private void retry(Throwable cause) {
+            if (limit.isCancelled().getAsBoolean() || time.nanos() - startedAt >= limit.timeoutNanos())
+                giveUp(cause, "not done within the caller's wait");
+            else send();
+        }
+
+        private void giveUp(Throwable cause, String why) {
+            result.completeExceptionally(
+                    unknown
+                            ? Failures.outcomeUnknown(what, String.valueOf(cause.getMessage()), cause)
+                            : Failures.notDone(what, why, cause));
         }
     }
 }

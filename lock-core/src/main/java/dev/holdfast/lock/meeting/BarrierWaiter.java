@@ -3,6 +3,7 @@ package dev.holdfast.lock.meeting;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.RetryLimit;
 import dev.holdfast.lock.meeting.DistributedBarrier.Passage;
 import dev.holdfast.lock.meeting.MeetingStore.Arrival;
 import dev.holdfast.lock.meeting.MeetingStore.BarrierState;
@@ -112,8 +113,8 @@ final class BarrierWaiter implements PollingLoop.Query<BarrierState>, MeetingCli
     private CompletionStage<BarrierState> withdraw() {
         mayBeInStore = false;
         CompletableFuture<BarrierState> answer = polling.end()
-                .thenCompose(quiet ->
-                        client.retries.send("barrier '" + name + "'", true, () -> client.store.withdraw(name, arrival)))
+                .thenCompose(quiet -> client.retries.send(
+                        "barrier '" + name + "'", true, RetryLimit.NONE, () -> client.store.withdraw(name, arrival)))
                 .toCompletableFuture();
         client.awaitOnClose(answer);
         return answer;

@@ -7,6 +7,7 @@ import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.internal.Retries;
+import dev.holdfast.lock.internal.RetryLimit;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
@@ -80,7 +81,9 @@ final class MeetingClient {
 
     /** Sends a command as {@link Retries#send} does, unless the client is closed. */
     <T> CompletableFuture<T> send(String what, boolean repeatable, Supplier<CompletionStage<T>> command) {
-        return closed ? CompletableFuture.failedFuture(closedException()) : retries.send(what, repeatable, command);
+        return closed
+                ? CompletableFuture.failedFuture(closedException())
+                : retries.send(what, repeatable, RetryLimit.NONE, command);
     }
 
     /** Wakes the watcher when the name changes, until {@link #remove}. */

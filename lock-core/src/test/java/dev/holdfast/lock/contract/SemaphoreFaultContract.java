@@ -125,12 +125,12 @@ public abstract class SemaphoreFaultContract extends PermitContract {
     }
 
     @Test
-    void anUnreachableStoreIsAFailure() {
+    void anUnreachableStoreIsAFailure() throws InterruptedException {
         Peer peer = peer(settings -> settings.patience(leases(0.2)));
         DistributedSemaphore semaphore = semaphore(peer, 2);
         peer.wire().fault(Fault.REFUSED);
-        assertThatThrownBy(semaphore::availablePermits).isInstanceOf(BackendUnavailableException.class);
-        assertThatThrownBy(() -> semaphore.resize(3)).isInstanceOf(BackendUnavailableException.class);
+        assertThat(call(semaphore::availablePermits).failure()).isInstanceOf(BackendUnavailableException.class);
+        assertThat(failure(semaphore.resizeAsync(3))).isInstanceOf(BackendUnavailableException.class);
         assertThat(failure(semaphore.tryAcquireAsync())).isInstanceOf(BackendUnavailableException.class);
         peer.wire().fault(Fault.NONE);
         peer.locks().close();

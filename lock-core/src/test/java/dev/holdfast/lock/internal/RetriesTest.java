@@ -47,11 +47,11 @@ class RetriesTest {
     }
 
     private CompletableFuture<String> repeatable() {
-        return retries.send("feature \"n\"", true, script::take);
+        return retries.send("feature \"n\"", true, RetryLimit.NEW_CALL, script::take);
     }
 
     private CompletableFuture<String> atMostOnce() {
-        return retries.send("feature \"n\"", false, script::take);
+        return retries.send("feature \"n\"", false, RetryLimit.NEW_CALL, script::take);
     }
 
     @Test
@@ -82,7 +82,7 @@ class RetriesTest {
         assertThat(script.taken).isOne();
 
         Script again = new Script().of(LOST, "done");
-        CompletableFuture<String> result = retries.send("feature", true, again::take);
+        CompletableFuture<String> result = retries.send("feature", true, RetryLimit.NEW_CALL, again::take);
         time.advance(PATIENCE);
         assertThat(result).isCompletedWithValue("done");
     }
@@ -105,7 +105,7 @@ class RetriesTest {
         assertThatThrownBy(() -> Futures.join(result)).isInstanceOf(OutcomeUnknownException.class);
 
         Script refused = new Script().of(LOST, REFUSED);
-        CompletableFuture<String> other = retries.send("feature", true, refused::take);
+        CompletableFuture<String> other = retries.send("feature", true, RetryLimit.NEW_CALL, refused::take);
         time.advance(PATIENCE.multipliedBy(2));
         assertThatThrownBy(() -> Futures.join(other)).isInstanceOf(OutcomeUnknownException.class);
     }
@@ -116,7 +116,7 @@ class RetriesTest {
         assertThatThrownBy(() -> Futures.join(repeatable()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("bad codec");
-        CompletableFuture<String> thrown = retries.send("feature", true, () -> {
+        CompletableFuture<String> thrown = retries.send("feature", true, RetryLimit.NEW_CALL, () -> {
             throw new UnsupportedOperationException("this store keeps none");
         });
         assertThatThrownBy(() -> Futures.join(thrown)).isInstanceOf(UnsupportedOperationException.class);

@@ -139,7 +139,9 @@ final class InMemoryFixture implements LockFixture {
 
     private static boolean waits(Thread thread) {
         return switch (thread.getState()) {
-            case WAITING, TIMED_WAITING, TERMINATED -> true;
+            // An interrupted thread keeps its state until the scheduler runs it.
+            case WAITING, TIMED_WAITING -> !thread.isInterrupted();
+            case TERMINATED -> true;
             default -> false;
         };
     }

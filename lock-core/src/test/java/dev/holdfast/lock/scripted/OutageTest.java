@@ -33,9 +33,11 @@ class OutageTest extends Scripted {
     }
 
     @Test
-    void aNewCallRetriesForThePatienceWhetherItWaitsOrNot() {
+    void aLoneCallRetriesForThePatienceWhetherItWaitsOrNot() {
         assertThat(secondsUntilEnd(down, lock.acquireAsync())).isEqualTo(10);
+        after(LEASE);
         assertThat(secondsUntilEnd(down, lock.tryAcquireAsync())).isEqualTo(10);
+        after(LEASE);
         assertThat(secondsUntilEnd(down, byDefault.all("a", "b").tryAcquireAsync()))
                 .isEqualTo(10);
     }

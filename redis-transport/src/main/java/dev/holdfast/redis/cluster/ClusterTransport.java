@@ -5,6 +5,7 @@ import dev.holdfast.lock.ConnectionStatus;
 import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.OutageClock;
 import dev.holdfast.lock.spi.Copies;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
@@ -62,6 +63,9 @@ public final class ClusterTransport implements RedisTransport {
     private final TopologyRefresher refresher;
     private final ClusterSubscriptions subscriptions;
     private final AtomicBoolean closed = new AtomicBoolean();
+
+    /** For slots without an owner. The replies of other shards do not end that outage. */
+    private final OutageClock unassigned = new OutageClock();
 
     /**
      * Creates a transport that knows no node until {@link #start()} has completed.
@@ -280,6 +284,7 @@ public final class ClusterTransport implements RedisTransport {
         }
 
         private void fail(Throwable cause) {
+            unassigned.attachTo(cause);
             if (Failures.isTransient(cause)) refreshTopology();
             reply.completeExceptionally(cause);
         }

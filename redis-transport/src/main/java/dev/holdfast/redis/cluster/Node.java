@@ -2,6 +2,7 @@ package dev.holdfast.redis.cluster;
 
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.OutageClock;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.ServerTraits;
 import dev.holdfast.redis.connection.Activity;
@@ -36,6 +37,7 @@ final class Node implements CommandConnection {
     private final ReplicationWaits replicationWaits;
     private final EvictionWatch evictions;
     private final IdleCheck idleCheck;
+    private final OutageClock outage = new OutageClock();
     private volatile boolean unanswered;
     private volatile boolean seesMinority;
     private volatile long suspectedNanos;
@@ -143,6 +145,8 @@ final class Node implements CommandConnection {
      * @param failure null for a success
      */
     void recordOutcome(@Nullable Throwable failure) {
+        if (failure == null) outage.reset();
+        else outage.attachTo(failure);
         boolean outcomeUnknown = failure instanceof OutcomeUnknownException;
         if (outcomeUnknown) suspectedNanos = time.nanos();
         if (unanswered != outcomeUnknown) unanswered = outcomeUnknown;

@@ -4,6 +4,7 @@ import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.ConnectionStatus;
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Backoff;
+import dev.holdfast.lock.internal.OutageClock;
 import dev.holdfast.lock.spi.Copies;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
@@ -45,6 +46,8 @@ public final class DeferredTransport implements RedisTransport {
     private final MovableSubscriptions subscriptions = new MovableSubscriptions();
 
     /** Guards that a new connection is either used or closed. No thread blocks while it holds this lock. */
+    private final OutageClock outage = new OutageClock();
+
     private final ReentrantLock lock = new ReentrantLock();
 
     private volatile @Nullable RedisTransport delegate;
@@ -143,7 +146,9 @@ public final class DeferredTransport implements RedisTransport {
     }
 
     private <T> CompletionStage<T> notConnected() {
-        return CompletableFuture.failedFuture(notConnectedException());
+        BackendUnavailableException failure = notConnectedException();
+        outage.attachTo(failure);
+        return CompletableFuture.failedFuture(failure);
     }
 
     private BackendUnavailableException notConnectedException() {

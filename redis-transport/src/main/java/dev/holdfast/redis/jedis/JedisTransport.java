@@ -5,6 +5,7 @@ import dev.holdfast.lock.spi.Check;
 import dev.holdfast.redis.ForwardingTransport;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.connection.ClientVersion;
+import dev.holdfast.redis.connection.OutageTracking;
 import dev.holdfast.redis.connection.ServerUri;
 import dev.holdfast.redis.jedis.connection.JedisConnector;
 import java.time.Duration;
@@ -33,7 +34,7 @@ public final class JedisTransport extends ForwardingTransport {
     private static final ClientVersion OLDEST = new ClientVersion("redis.clients:jedis", 6, 0);
 
     private JedisTransport(RedisTransport servers) {
-        super(servers);
+        super(new OutageTracking(servers));
     }
 
     /**

@@ -15,6 +15,7 @@ import dev.holdfast.redis.connection.ClientVersion;
 import dev.holdfast.redis.connection.CommandConnection;
 import dev.holdfast.redis.connection.CommandTimeout;
 import dev.holdfast.redis.connection.ConnectAttempt;
+import dev.holdfast.redis.connection.OutageTracking;
 import dev.holdfast.redis.connection.PubSubConnection;
 import dev.holdfast.redis.connection.ServerProbe;
 import dev.holdfast.redis.connection.ServerTransport;
@@ -74,7 +75,7 @@ public final class LettuceTransport extends ForwardingTransport {
 
     /** @param closeClient closes the client, if it belongs to this transport */
     private LettuceTransport(RedisTransport servers, Runnable closeClient) {
-        super(servers);
+        super(new OutageTracking(servers));
         this.closeClient = closeClient;
     }
 

@@ -11,6 +11,7 @@ import dev.holdfast.redis.ServerTraits;
 import dev.holdfast.redis.cluster.ClusterTransport;
 import dev.holdfast.redis.connection.Address;
 import dev.holdfast.redis.connection.ConnectAttempt;
+import dev.holdfast.redis.connection.OutageTracking;
 import dev.holdfast.redis.connection.ServerProbe;
 import dev.holdfast.redis.connection.ServerTransport;
 import dev.holdfast.redis.connection.Subscriptions;
@@ -64,7 +65,7 @@ public final class RedissonTransport extends ForwardingTransport {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private RedissonTransport(Primary primary, RedisTransport servers) {
-        super(servers);
+        super(new OutageTracking(servers));
         this.primary = primary;
     }
 

@@ -2,6 +2,7 @@ package dev.holdfast.redis.testing;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.redis.RedisTransport;
+import dev.holdfast.redis.connection.OutageTracking;
 import dev.holdfast.redis.connection.ServerUri;
 import dev.holdfast.redis.jedis.connection.JedisConnector;
 import dev.holdfast.redis.lettuce.LettuceTransport;
@@ -71,12 +72,12 @@ public enum ClientLibrary {
         @Override
         public Application open(String uri) {
             return new Client(
-                    timeout -> new JedisConnector(
+                    timeout -> new OutageTracking(new JedisConnector(
                                     ServerUri.parse(uri),
                                     DefaultJedisClientConfig.builder().build(),
                                     CONNECT_TIMEOUT,
                                     timeout)
-                            .open(),
+                            .open()),
                     () -> {});
         }
     };

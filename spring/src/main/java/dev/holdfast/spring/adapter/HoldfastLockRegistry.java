@@ -222,9 +222,11 @@ public final class HoldfastLockRegistry
 
         @Override
         public boolean tryLock(Duration wait, @Nullable Duration timeToLive) throws InterruptedException {
-            return enter(
-                    timeToLive,
-                    lock -> wait.isZero() || wait.isNegative() ? lock.tryAcquire() : lock.tryAcquire(atMost(wait)));
+            Duration timeout = wait.isNegative() ? Duration.ZERO : atMost(wait);
+            // Cleanup code may try a lock with its interrupt flag set.
+            if (timeout.isZero() && Thread.currentThread().isInterrupted())
+                return enter(timeToLive, AdaptedLock::tryAcquire);
+            return enter(timeToLive, lock -> lock.tryAcquire(timeout));
         }
 
         private <X extends Exception> boolean enter(@Nullable Duration timeToLive, AdaptedLock.Acquiring<X> acquiring)
