@@ -207,5 +207,5 @@ groups:
           summary: '{{ $labels.instance }} is leaking leases on {{ $labels.group }}'
           description: >-
             In the last hour about {{ printf "%.0f" $value }} leases on {{ $labels.kind }} {{ $labels.group }} were garbage
-            collected without a release. They stay taken while their threads live.
+            collected without a release. They stay taken for a TTL, or while their threads live.
           runbook: docs/runbook.md#holdfastleaseabandoned

@@ -15,8 +15,9 @@ import java.util.concurrent.CompletionStage;
  * before the request was sent, and is shortened by 1 % and 2 ms for clocks that run at different rates. So these
  * answers are never more optimistic than the store.
  *
- * <p>A lease that is garbage-collected without a release is reported to {@link LockListener#abandoned}. It is renewed until
- * the thread that acquired it has ended; after an asynchronous acquisition, until the client is closed.
+ * <p>A lease that is garbage-collected without a release is reported to {@link LockListener#abandoned}. After a blocking
+ * acquisition it is renewed until the acquiring thread has ended. After an asynchronous one it is no longer renewed, and
+ * expires: keep a reference to it for as long as the work runs.
  */
 public interface Lease extends AutoCloseable {
 

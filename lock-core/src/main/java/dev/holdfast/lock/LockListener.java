@@ -145,8 +145,9 @@ public interface LockListener {
     default void askedToYield(Subject subject, String by) {}
 
     /**
-     * The application lost every reference to a lease without releasing it: a bug. The lease is renewed until the thread
-     * that acquired it has ended. The client notices it when the next renewal is due, or else at the end of the lease.
+     * The application lost every reference to a lease without releasing it: a bug. The lease is renewed only while
+     * the thread of a blocking acquisition lives. The client notices the leak at the first renewal after the lease was
+     * garbage-collected, or else at the end of the lease.
      *
      * @param subject the kind and the name
      */

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /** The thread that made a blocking acquisition. While it lives, it may be working under the lease. Thread-safe. */
 final class Acquirer {
 
-    /** The work may run on any thread, so this one never ends. */
+    /** The work may run on any thread, so this one is neither alive nor ended. */
     static final Acquirer ASYNCHRONOUS = new Acquirer(null);
 
     /** 0 for {@link #ASYNCHRONOUS}. */
@@ -27,9 +27,13 @@ final class Acquirer {
         return known == null ? new StackTraceElement[0] : known.getStackTrace();
     }
 
-    boolean hasEnded() {
+    boolean isAlive() {
         Thread known = thread;
         if (known != null && !known.isAlive()) thread = null;
-        return thread == null && this != ASYNCHRONOUS;
+        return thread != null;
+    }
+
+    boolean hasEnded() {
+        return !isAlive() && this != ASYNCHRONOUS;
     }
 }

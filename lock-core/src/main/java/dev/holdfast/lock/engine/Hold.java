@@ -230,7 +230,7 @@ final class Hold {
     /** Whether the client renews the lease on behalf of this hold at this time. */
     boolean renewsItself(long now) {
         return storeLease.options.renewal() == LeaseOptions.Renewal.AUTOMATIC
-                && !(acquirer.hasEnded() && abandoned)
+                && (acquirer.isAlive() || !abandoned)
                 && !isPastMaximum(now);
     }
 
@@ -284,25 +284,31 @@ final class Hold {
     }
 
     /**
-     * Notices that the application's lease object has been garbage-collected without a release. The acquiring thread may
-     * still be working, so renewal stops only once that thread has ended too. Called when a renewal is due, and when the
-     * hold is lost.
+     * Notices that the application's lease object has been garbage-collected without a release. That stops the renewal,
+     * but not while the thread of a blocking acquisition lives: it may still be working. Called before every renewal, and
+     * when the hold is lost.
      */
     void checkAbandoned(List<Runnable> actions) {
         WeakReference<LeaseHandle> given = leaseObject;
         if (!held || abandoned || given == null || !given.refersTo(null)) return;
         abandoned = true;
-        actions.add(this::logAbandoned);
+        boolean renewed = renewsItself(resource.client().time.nanos());
+        actions.add(() -> logAbandoned(renewed));
         actions.add(() -> resource.client().tellLater(listener -> listener.abandoned(resource.subject())));
     }
 
-    private void logAbandoned() {
+    private void logAbandoned(boolean renewed) {
+        String consequence = renewed
+                ? "Renewal continues until thread \"" + acquirer.threadName + "\" ends or the client is closed"
+                : "It is not renewed, and expires with its TTL";
+        String advice = acquirer == Acquirer.ASYNCHRONOUS
+                ? "Release it on every path, and cancel the future of an acquisition that you no longer wait for"
+                : "Use try-with-resources";
         LOG.log(
                 Level.WARNING,
                 "the lease of " + resource.subject()
-                        + " was garbage-collected without a release, so nobody can release it. Renewal continues until "
-                        + (acquirer == Acquirer.ASYNCHRONOUS ? "" : "thread \"" + acquirer.threadName + "\" ends or ")
-                        + "the client is closed. Use try-with-resources");
+                        + " was garbage-collected without a release, so nobody can release it. "
+                        + consequence + ". " + advice);
     }
 
     /** Reserves the store lease for a conversion. Returns false if the hold is over, or its lease is shared or reserved. */

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 
 /**
  * Warns once about a thread that has waited for a second for a lock that it has acquired itself. The call does not fail,
- * because another thread may release the lease. The check runs with the lease's timer, so acquisitions pay nothing for it.
+ * because another thread may release the lease. The check runs with the lease's renewals, so acquisitions pay nothing for it.
  */
 final class SelfWait {
 

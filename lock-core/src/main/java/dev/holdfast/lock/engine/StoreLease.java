@@ -210,6 +210,7 @@ final class StoreLease implements Runnable {
 
     void pollNow(List<Runnable> actions) {
         if (unanswered != null) return;
+        checkHolders(actions);
         revalidate(client.time.nanos(), actions);
         actions.add(client.renewals::send);
     }
@@ -421,6 +422,7 @@ final class StoreLease implements Runnable {
             shorten(ttl, done, actions);
             return;
         }
+        checkHolders(actions);
         Duration lease = ttl == null ? lease(now) : ttl;
         send(new Renewing(now, lease, (failure, after) -> settle(hold, failure, done, after)), actions);
         actions.add(client.renewals::send);
@@ -445,7 +447,14 @@ final class StoreLease implements Runnable {
         // A conversion asks anyway.
         if (reserved) return;
         inDoubt = true;
+        checkHolders(actions);
         revalidate(client.time.nanos(), actions);
+    }
+
+    /** Precedes every renewal, whatever its cause: each one postpones the timer, which may therefore never fire. */
+    private void checkHolders(List<Runnable> actions) {
+        for (Hold hold : holds) hold.checkAbandoned(actions);
+        SelfWait.check(resource, holds, actions);
     }
 
     private void revalidate(long due, List<Runnable> actions) {
@@ -549,8 +558,7 @@ final class StoreLease implements Runnable {
         resource.runUnderMutex(actions -> {
             resource.loseExpired(actions);
             if (ended) return;
-            for (Hold hold : holds) hold.checkAbandoned(actions);
-            SelfWait.check(resource, holds, actions);
+            checkHolders(actions);
             // A renewal has no timeout of its own, because a late reply still counts.
             if (unanswered != null && client.time.nanos() - unanswered.nanos() >= POLL_INTERVAL)
                 tellFailed(new OutcomeUnknownException("the reply to a renewal is overdue", null), actions);

@@ -23,7 +23,10 @@ public interface EngineLease {
      */
     void expireAfter(Duration ttl);
 
-    /** The work goes on on other threads. From now on the lease counts as acquired asynchronously: {@code close()} keeps it. */
+    /**
+     * The work continues on other threads. From now on the lease counts as acquired asynchronously: {@code close()} keeps it,
+     * and it is renewed only while it is reachable.
+     */
     void detachFromThread();
 
     /**
