@@ -166,7 +166,7 @@ final class LocalResource {
             if (!hold.isHeld()) return false;
             hold.end();
             end(hold.storeLease, hold);
-            if (!waiting.isEmpty() && attempt == null) startAttempt(hold.storeLease, false, actions);
+            startAttemptAfter(hold.storeLease, actions);
             return true;
         });
     }
@@ -329,6 +329,22 @@ final class LocalResource {
     }
 
     /**
+     * Asks the store for the callers that waited for a lease which has ended without a release. A try that awaited the
+     * lease's revalidation is an ordinary try again, so that it does not wait for the next holder.
+     */
+    private void startAttemptAfter(StoreLease ended, List<Runnable> actions) {
+        if (!isAwaitedLocally()) return;
+        for (AcquireRequest request : waiting.all()) {
+            if (!request.awaitsIdle) continue;
+            request.awaitsIdle = false;
+            request.longestWait = 0;
+            client.timers.cancel(request.timer);
+            request.timer = null;
+        }
+        startAttempt(ended, false, actions);
+    }
+
+    /**
      * The current attempt was granted: its first request becomes the holder, and readers that waited with that request
      * share the lease.
      */
@@ -350,10 +366,11 @@ final class LocalResource {
                 storeLease.passOn();
                 handOut(storeLease, waiting.poll(), Arrival.HAND_OVER, now, wakeUps);
             }
-            if (subject.kind().isExclusive())
+            if (subject.kind().isExclusive()) {
+                waiting.refuseTries(actions);
                 for (AcquireRequest request : waiting.due(now))
                     waiting.dismiss(request, actions, () -> request.result.complete(null));
-            else if (!waiting.isEmpty()) startAttempt(storeLease, false, actions);
+            } else if (!waiting.isEmpty()) startAttempt(storeLease, false, actions);
         } finally {
             // The new attempt is sent before the callers are woken: a caller that is woken first might already have
             // released its hold before the remaining actions run.
@@ -426,6 +443,8 @@ final class LocalResource {
     private CompletableFuture<ReleaseOutcome> passOnOrRelease(Hold released, long now, List<Runnable> actions) {
         StoreLease storeLease = released.storeLease;
         released.end();
+        // A try ends with the hold that it met. In the queue it would wait for the next holder.
+        if (attempt == null && storeLease.isRenewing()) waiting.refuseTries(actions);
         // A waiting reader came too late to share this lease: a writer may be queued before it.
         if (!waiting.isEmpty() && subject.kind() != Kind.READ && storeLease.mayPassOn(released, waiting.first(), now)) {
             storeLease.remove(released);
@@ -492,7 +511,7 @@ final class LocalResource {
         if (retained == lost) retained = null;
         lost.end();
         lost.lose(cause, actions);
-        if (!waiting.isEmpty() && attempt == null) startAttempt(lost, false, actions);
+        startAttemptAfter(lost, actions);
     }
 
     // ---- running a step

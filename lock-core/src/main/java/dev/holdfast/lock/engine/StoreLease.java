@@ -201,6 +201,11 @@ final class StoreLease implements Runnable {
         return now - confirmedAt < POLL_INTERVAL;
     }
 
+    /** Whether a renewal is in flight, whose reply tries may be awaiting. */
+    boolean isRenewing() {
+        return unanswered != null;
+    }
+
     /** A local caller has begun to wait: revalidates the lease as soon as its last confirmation is a second old. */
     void poll(long now, List<Runnable> actions) {
         if (!isRecentlyConfirmed(now)) pollNow(actions);
@@ -476,6 +481,7 @@ final class StoreLease implements Runnable {
                 request,
                 (held, failure) -> resource.runUnderMutex(after -> {
                     resource.loseExpired(after);
+                    if (!ended && !Boolean.FALSE.equals(held)) resource.waiting().refuseTries(after);
                     if (shortened != shortenings) unanswered = null;
                     else if (!ended) renewed(sent, renewing, held, failure, after);
                     if (renewing.settle != null)
@@ -494,7 +500,6 @@ final class StoreLease implements Runnable {
             @Nullable Throwable failure,
             List<Runnable> actions) {
         unanswered = null;
-        if (!Boolean.FALSE.equals(held)) resource.waiting().refuseTries(actions);
         if (failure != null) {
             if ((inDoubt || resource.isAwaitedLocally())
                     && POLL_INTERVAL < options.duration().toNanos() / 10)
