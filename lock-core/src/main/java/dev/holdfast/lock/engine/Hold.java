@@ -150,8 +150,7 @@ final class Hold {
             }));
         long now = client.time.nanos();
         if (received) tellLoss(why, since(now), actions);
-        if (isWorthLogging(why, now))
-            actions.add(() -> client.lossLog.add(resource.subject(), why, storeLease.options.duration()));
+        if (isWorthLogging(why, now)) actions.add(() -> storeLease.logLoss(why));
     }
 
     /** A lease that nobody renews is meant to expire, and a forced release is logged with its author. */

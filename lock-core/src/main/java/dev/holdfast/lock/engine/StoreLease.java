@@ -112,6 +112,9 @@ final class StoreLease implements Runnable {
     private TimerQueue.@Nullable Timer retentionTimer;
     private boolean ended;
 
+    /** Whether the store has replied to a release. A yield that this release has overtaken finds no holder, which is no loss. */
+    private volatile boolean releaseAnswered;
+
     /** Whether the store has not confirmed the lease since the last reconnect or eviction. */
     private boolean inDoubt;
 
@@ -228,6 +231,8 @@ final class StoreLease implements Runnable {
 
     /** Ends all holds against the will of their callers. */
     void lose(LossCause cause, List<Runnable> actions) {
+        // A retained lease may have been lost during an earlier hold, whose release sent nothing.
+        if (holds.isEmpty() && cause == LossCause.REFUSED) actions.add(() -> logLoss(cause));
         for (Hold hold : holds) {
             hold.checkAbandoned(actions);
             hold.lose(cause, client, actions);
@@ -244,15 +249,33 @@ final class StoreLease implements Runnable {
     }
 
     /**
-     * The outcome of releasing this lease.
+     * The outcome of releasing this lease. Logs the loss if the first reply reveals one. For any thread.
      *
      * @param wasHolder the store's answer
      * @param repeated whether the release was sent before; "not the holder" is then expected, and no loss
      */
     ReleaseOutcome outcome(boolean wasHolder, boolean repeated) {
+        boolean isFirst = !releaseAnswered;
+        releaseAnswered = true;
+        if (isFirst && !wasHolder && !repeated) logLossFoundByRelease();
         if (wasHolder) return ReleaseOutcome.RELEASED;
         if (deadline().remaining(client.time) == 0) return ReleaseOutcome.EXPIRED;
         return repeated ? ReleaseOutcome.RELEASED : ReleaseOutcome.LOST;
+    }
+
+    /**
+     * A lease that has expired by the monotonic clock did so after the release had begun, and is no loss. One that has
+     * expired only by the wall clock was held through a suspension.
+     */
+    private void logLossFoundByRelease() {
+        Deadline deadline = deadline();
+        if (deadline.remaining(client.time) > 0) logLoss(LossCause.REFUSED);
+        else if (!deadline.isOver(client.time.nanos()) && options.renewal() == LeaseOptions.Renewal.AUTOMATIC)
+            logLoss(LossCause.EXPIRED);
+    }
+
+    void logLoss(LossCause cause) {
+        client.lossLog.add(resource.subject(), cause, options.duration());
     }
 
     /** Whether the next caller may take the lease over without asking the store. */
