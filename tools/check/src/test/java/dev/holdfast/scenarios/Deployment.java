@@ -54,6 +54,7 @@ final class Deployment {
             }
             case SHORT_RESTART -> restart(Duration.ofMillis(500));
             case RESTART -> restart(Duration.ofSeconds(20));
+            case LONG_OUTAGE -> restart(Duration.ofSeconds(35));
             case SLOW_LINK -> {
                 Network network = network();
                 yield lasting(() -> network.delay(Duration.ofMillis(2500)));

@@ -5,6 +5,7 @@ enum Event {
     STALL("Redis stalls for 6 s"),
     SHORT_RESTART("Redis restarts in 0.5 s, with its data"),
     RESTART("Redis restarts in 20 s, with its data"),
+    LONG_OUTAGE("Redis is down for 35 s, under a thread pool"),
     SLOW_LINK("the round trip rises to 2.5 s"),
     RESETS("connections are closed every second"),
     SILENT_DROP("connections are dropped silently"),

@@ -25,7 +25,9 @@ record Scenario(Event event, State state, Connection connection, Primitive primi
         /** Makes one call long before the event, and the next one after it. */
         IDLE,
         /** Connects long before the event, and makes its first call after it. */
-        FIRST_CALL
+        FIRST_CALL,
+        /** Serves requests on a {@link RequestPool} throughout the event, and makes one call after it. */
+        SERVING
     }
 
     enum Connection {
@@ -52,7 +54,9 @@ record Scenario(Event event, State state, Connection connection, Primitive primi
         /** An increment failed with the warning that it may have counted. */
         UNKNOWN_INCREMENT,
         WRONG_COUNT,
-        BLOCKED_LOCK
+        BLOCKED_LOCK,
+        /** Calls occupy all threads of a pool, so that requests which need no Redis wait too. */
+        FULL_POOL
     }
 
     /** All combinations that make sense, for Holdfast. */
@@ -89,6 +93,8 @@ record Scenario(Event event, State state, Connection connection, Primitive primi
     private boolean makesSense() {
         boolean needsLease = state == State.HOLDING || state == State.WAITING || state == State.RELEASING;
         if (primitive == Primitive.COUNTER && needsLease) return false;
+        // No lease outlasts the long outage, and the other events end before a pool has settled.
+        if ((event == Event.LONG_OUTAGE) != (state == State.SERVING)) return false;
         // A closed client renews nothing and accepts no calls. Its worker can only finish.
         return event != Event.SHUTDOWN || state == State.RELEASING;
     }

@@ -11,6 +11,7 @@ import dev.holdfast.scenarios.Scenario.State;
 import dev.holdfast.scenarios.Timeline.Moment;
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -67,7 +68,7 @@ final class Trial {
         switch (scenario.state()) {
             case HOLDING, RELEASING -> subject.hold();
             case WAITING -> rival.hold();
-            case CALLING -> subject.use(Operation.ACQUIRE);
+            case CALLING, SERVING -> subject.use(Operation.ACQUIRE);
             case BUSY, IDLE, FIRST_CALL -> {}
         }
     }
@@ -91,6 +92,11 @@ final class Trial {
                 Future<?> other = threads.submit(() -> isCounter() || rival.keepBusy());
                 subject.keepBusy();
                 other.get();
+            }
+            case SERVING -> {
+                RequestPool.serve(timeline, witness, subject::request);
+                timeline.over().await(SETTLE);
+                subject.use(Operation.TRY_ACQUIRE);
             }
             case IDLE, FIRST_CALL -> {
                 timeline.over().await(SETTLE);
@@ -185,6 +191,14 @@ final class Trial {
             return true;
         }
 
+        /** Increments or tries once, on a name of the calling thread. Throws if the call fails. */
+        void request() {
+            String own = name + "/" + Thread.currentThread().getName();
+            if (isCounter()) submit(Operation.INCREMENT, own).join();
+            else if (submit(Operation.TRY_ACQUIRE, own).join() == 1)
+                submit(Operation.RELEASE, own).join();
+        }
+
         private void enter() {
             witness.enter(this == subject ? "subject" : "rival");
         }
@@ -196,14 +210,14 @@ final class Trial {
 
         /** A step of the setup, without which the scenario has no verdict. */
         void require(Operation operation) throws Exception {
-            submit(operation).get();
+            submit(operation, name).get();
         }
 
         /** The result, or empty if the call fails or is overdue. */
         OptionalLong call(Operation operation) throws InterruptedException {
             Moment called = new Moment();
             called.reach();
-            Future<Long> result = submit(operation);
+            Future<Long> result = submit(operation, name);
             while (true) {
                 try {
                     return OptionalLong.of(result.get(RETRY_MILLIS, MILLISECONDS));
@@ -224,8 +238,8 @@ final class Trial {
             }
         }
 
-        private Future<Long> submit(Operation operation) {
-            return application.submit(new Call(group, connection, operation, scenario.primitive(), name));
+        private CompletableFuture<Long> submit(Operation operation, String target) {
+            return application.submit(new Call(group, connection, operation, scenario.primitive(), target));
         }
 
         private void blame(Harm harm, String detail) {
