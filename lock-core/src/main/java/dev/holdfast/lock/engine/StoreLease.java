@@ -504,7 +504,8 @@ final class StoreLease implements Runnable {
                 request,
                 (held, failure) -> resource.runUnderMutex(after -> {
                     resource.loseExpired(after);
-                    if (!ended && !Boolean.FALSE.equals(held)) resource.waiting().refuseTries(after);
+                    if (!ended && !Boolean.FALSE.equals(held))
+                        resource.waiting().refuseTries(after);
                     if (shortened != shortenings) unanswered = null;
                     else if (!ended) renewed(sent, renewing, held, failure, after);
                     if (renewing.settle != null)
