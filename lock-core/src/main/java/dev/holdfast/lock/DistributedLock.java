@@ -101,6 +101,8 @@ public interface DistributedLock {
      *
      * <p>To give up waiting, complete the stage's {@code toCompletableFuture()}, by {@code cancel}, {@code orTimeout}
      * or in any other way. That gives up the place in the queue, and a lease that arrives afterwards is released.
+     * {@code get(timeout)}, or a timeout on a dependent stage, does not give up: the lease is granted, and is renewed until it is
+     * garbage-collected. So keep a reference to the lease while the work runs.
      *
      * @return a stage that completes with what {@code acquire} returns
      */
