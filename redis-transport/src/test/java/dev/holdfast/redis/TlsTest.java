@@ -31,7 +31,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.opentest4j.TestAbortedException;
 import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
@@ -150,6 +152,61 @@ class TlsTest {
                     .ignoreExceptions()
                     .until(() -> ping(transport).equals("PONG"));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"  \n", "\t\r\n", "\n    "})
+    void whitespaceAroundPemLinesIsIgnored(String lineEnd) throws IOException {
+        server.config("tls-auth-clients", "yes");
+        try (LettuceTransport transport = withFiles(
+                edited(authority.certificates("ca"), "\n", lineEnd),
+                edited(authority.certificates("client"), "\n", lineEnd),
+                edited(authority.key("client"), "\n", lineEnd))) {
+            assertThat(ping(transport)).isEqualTo("PONG");
+        } finally {
+            server.config("tls-auth-clients", "no");
+        }
+    }
+
+    /** The failure is transient, because the file may be replaced before the next attempt. */
+    @ParameterizedTest
+    @CsvSource({"RSA, a PKCS #1 key", "EC, a SEC 1 key", "ENCRYPTED, an encrypted key"})
+    void anUnsupportedKeyFormatIsNamed(String label, String format) throws IOException {
+        Path key = Files.writeString(
+                folder.resolve(label + ".key"),
+                "-----BEGIN " + label + " PRIVATE KEY-----\nMAYCAQACAQE=\n-----END " + label + " PRIVATE KEY-----\n");
+        assertThatThrownBy(() -> withFiles(authority.certificates("ca"), authority.certificates("client"), key))
+                .hasMessageContainingAll(key + " contains " + format, "openssl pkcs8")
+                .isInstanceOfSatisfying(
+                        BackendUnavailableException.class,
+                        e -> assertThat(e.isTransient()).isTrue());
+    }
+
+    @Test
+    void aFileWithTheWrongContentIsNamed() {
+        Path ca = authority.certificates("ca");
+        Path chain = authority.certificates("client");
+        Path key = authority.key("client");
+        assertThatThrownBy(() -> withFiles(authority.store(), chain, key))
+                .hasMessageContaining(authority.store() + " contains no valid certificate");
+        assertThatThrownBy(() -> withFiles(ca, key, chain))
+                .hasMessageContaining(key + " contains no valid certificate");
+        assertThatThrownBy(() -> withFiles(ca, chain, ca)).hasMessageContainingAll(ca + " contains no", "private key");
+    }
+
+    private static Path edited(Path file, String from, String to) throws IOException {
+        return Files.writeString(
+                folder.resolve("edited-" + file.getFileName()),
+                Files.readString(file).replace(from, to));
+    }
+
+    private static LettuceTransport withFiles(Path trusted, Path chain, Path key) {
+        return LettuceTransport.builder("rediss://localhost:" + port)
+                .connectTimeout(Duration.ofSeconds(20))
+                .commandTimeout(Duration.ofSeconds(20))
+                .trustedCertificates(trusted)
+                .clientCertificate(chain, key)
+                .connect();
     }
 
     @Test

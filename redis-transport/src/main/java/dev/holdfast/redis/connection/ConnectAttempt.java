@@ -156,8 +156,12 @@ public record ConnectAttempt(
         if (failure instanceof BackendUnavailableException known) return reworded(known, summary);
         if (failure instanceof OutcomeUnknownException && failure.getCause() instanceof ErrorReply reply)
             return refused(reply.text(), summary);
+        Throwable conflict = ConnectHints.nettyConflict(failure);
+        if (conflict != null)
+            return BackendUnavailableException.permanentFailure(
+                    summary + ": " + conflict + ConnectHints.ALIGN_NETTY, failure);
         if (failure instanceof Error)
-            return BackendUnavailableException.permanentFailure(summary + ": " + failure + hint(failure), failure);
+            return BackendUnavailableException.permanentFailure(summary + ": " + failure, failure);
         Throwable rootCause = failure;
         boolean refused = false;
         for (Throwable each = failure; each != null; each = each.getCause()) {
@@ -172,25 +176,12 @@ public record ConnectAttempt(
                 : BackendUnavailableException.transientFailure(message, failure);
     }
 
-    /** Applications with a framework often have the Netty of that framework. */
-    private static String hint(Throwable failure) {
-        return failure instanceof LinkageError
-                        && String.valueOf(failure.getMessage()).contains("io/netty/")
-                ? ", which this version of the Redis client needs. Netty 4.1, as Quarkus has it, works with"
-                        + " io.lettuce:lettuce-core:6.8.2.RELEASE"
-                : "";
-    }
-
     private String inWords(Throwable failure) {
         String text = String.valueOf(failure.getMessage());
         // Lettuce's own timer, which may be the first to notice.
         if (text.startsWith("Connection initialization timed out"))
             return "no answer within " + Durations.text(timeout);
-        // A TLS port resets a connection that does not start with a TLS handshake.
-        // Netty's native transport names the system call first.
-        return text.contains("Connection reset")
-                ? text + "; a port for TLS does so unless the URI begins with rediss:"
-                : text;
+        return ConnectHints.ofClientError(text);
     }
 
     /** Nothing of the application's is sent while connecting, so every error is a refusal. */
@@ -203,7 +194,7 @@ public record ConnectAttempt(
     }
 
     private static RuntimeException reworded(BackendUnavailableException meaning, String summary) {
-        String message = summary + ": " + meaning.getMessage();
+        String message = ConnectHints.ofRefusal(summary + ": " + meaning.getMessage());
         // As a direct cause, the reply would pass for the one to a command that waits for this connection.
         Throwable cause = meaning.getCause() instanceof ErrorReply ? meaning : meaning.getCause();
         return meaning.isTransient()

@@ -6,6 +6,7 @@ import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.redis.ServerTraits;
 import dev.holdfast.redis.internal.ErrorReply;
 import dev.holdfast.redis.internal.ErrorReply.Kind;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,6 +14,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -33,15 +36,29 @@ public final class ServerProbe {
      * Asks the server what it is, and logs what is wrong with it: it may evict leases, or is a replica.
      *
      * @param send sends a command without keys: its name and arguments
-     * @throws BackendUnavailableException if the server does not answer in time
+     * @throws BackendUnavailableException if the server does not answer in time, or is a Sentinel
      */
     public static ServerTraits probe(
             ConnectAttempt attempt, Function<List<String>, CompletionStage<List<String>>> send) {
-        return attempt.await(
-                probe(attempt.target(), send).toCompletableFuture(), "cannot ask " + attempt.target() + " what it is");
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        AtomicBoolean sentinel = new AtomicBoolean();
+        CompletionStage<ServerTraits> probed = probe(
+                attempt.target(),
+                command -> send.apply(command).thenApply(reply -> {
+                    if (Collections.indexOfSubList(reply, List.of("mode", "sentinel")) >= 0) sentinel.set(true);
+                    return reply;
+                }),
+                warnings::add);
+        ServerTraits traits =
+                attempt.await(probed.toCompletableFuture(), "cannot ask " + attempt.target() + " what it is");
+        if (sentinel.get())
+            throw BackendUnavailableException.permanentFailure(
+                    "cannot connect to " + attempt.target() + ": it is a Sentinel; " + ConnectHints.USE_SENTINEL, null);
+        warnings.forEach(ServerProbe::warn);
+        return traits;
     }
 
-    /** As {@link #probe(ConnectAttempt, Function)}, without blocking. */
+    /** Probes a discovered server without blocking. Its address may be stale, so no mode is a permanent failure. */
     public static CompletionStage<ServerTraits> probe(
             String server, Function<List<String>, CompletionStage<List<String>>> send) {
         return probe(server, send, ServerProbe::warn);

@@ -1,8 +1,10 @@
 package dev.holdfast.redis.lettuce;
 
 import io.lettuce.core.SslOptions;
+import io.netty.handler.ssl.SslContextBuilder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -34,13 +36,34 @@ record Certificates(
 
     SslOptions options(Duration handshakeTimeout) {
         SslOptions.Builder options = SslOptions.builder().jdkSslProvider().handshakeTimeout(handshakeTimeout);
-        if (trusted != null) options.trustManager(trusted.toFile());
-        if (own != null && key != null) options.keyManager(own.toFile(), key.toFile(), new char[0]);
-        return options.build();
+        return options.sslContext(this::load).build();
+    }
+
+    /** Netty decides what is valid: with Bouncy Castle on the class path, it reads more key formats. */
+    private void load(SslContextBuilder context) {
+        if (trusted != null) {
+            PemFile authorities = PemFile.read(trusted);
+            try {
+                context.trustManager(authorities.open());
+            } catch (IllegalArgumentException e) {
+                throw authorities.invalidCertificate(e);
+            }
+        }
+        if (own != null && key != null) {
+            PemFile chain = PemFile.read(own);
+            PemFile privateKey = PemFile.read(key);
+            try {
+                context.keyManager(chain.open(), privateKey.open());
+            } catch (IllegalArgumentException e) {
+                throw e.getCause() instanceof CertificateException
+                        ? chain.invalidCertificate(e)
+                        : privateKey.invalidKey(e);
+            }
+        }
     }
 
     private static Path readable(String parameter, Path file) {
-        if (Files.isReadable(file)) return file;
+        if (Files.isRegularFile(file) && Files.isReadable(file)) return file;
         throw new IllegalArgumentException(parameter + " must be a file that can be read: " + file);
     }
 }

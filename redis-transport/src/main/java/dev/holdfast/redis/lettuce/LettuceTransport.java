@@ -450,7 +450,7 @@ public final class LettuceTransport extends ForwardingTransport {
                 throw new IllegalArgumentException("uri must begin with rediss: for certificates to be of use");
             if (RedisUris.exposesPassword(target))
                 LOG.log(System.Logger.Level.WARNING, PLAIN_PASSWORD, RedisUris.describe(target));
-            ManagedClient ownClient = new ManagedClient(target, certificates, connectTimeout, eventLoop);
+            ManagedClient ownClient = newClient(target);
             try {
                 Supplier<RedisTransport> connect = () -> connect(
                         ConnectAttempt.now(RedisUris.describe(target), connectTimeout, LettuceTransport::serverError),
@@ -461,6 +461,15 @@ public final class LettuceTransport extends ForwardingTransport {
             } catch (RuntimeException e) {
                 ownClient.close();
                 throw e;
+            }
+        }
+
+        private ManagedClient newClient(RedisURI target) {
+            try {
+                return new ManagedClient(target, certificates, connectTimeout, eventLoop);
+            } catch (LinkageError e) {
+                throw ConnectAttempt.now(RedisUris.describe(target), connectTimeout, LettuceTransport::serverError)
+                        .toException(e, "cannot start Lettuce");
             }
         }
 

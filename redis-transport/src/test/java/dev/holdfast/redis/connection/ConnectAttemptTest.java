@@ -165,6 +165,26 @@ class ConnectAttemptTest {
     }
 
     @Test
+    void aWrappedNettyConflictIsNamedAndPermanent() {
+        Error ofMethod = new AbstractMethodError("Receiver class io.netty.buffer.Some does not define it");
+        Error ofField = new NoSuchFieldError("SOME");
+        ofField.setStackTrace(new StackTraceElement[] {new StackTraceElement("io.netty.Some", "run", null, 1)});
+        for (Error error : List.of(ofMethod, ofField))
+            assertThat(attempt(Duration.ofMinutes(1)).toException(new IOException("wrapped", error), "cannot connect"))
+                    .hasMessageContainingAll("Netty 4.1", "io.lettuce:lettuce-core:6.")
+                    .isInstanceOfSatisfying(
+                            BackendUnavailableException.class,
+                            e -> assertThat(e.isTransient()).isFalse());
+    }
+
+    @Test
+    void otherFailuresAreNotBlamedOnNettysVersion() {
+        for (Throwable failure : List.of(new NoClassDefFoundError("reactor/Some"), new IOException("io.netty.Closed")))
+            assertThat(attempt(Duration.ofMinutes(1)).toException(failure, "cannot connect"))
+                    .hasMessageNotContaining("Netty 4.1");
+    }
+
+    @Test
     void anInterruptIsKeptAsTheThreadsFlag() {
         CompletableFuture<String> answer = new CompletableFuture<>();
         Thread.currentThread().interrupt();
