@@ -26,6 +26,7 @@
       <artifactId>holdfast-counters</artifactId>
     </dependency>
     <dependency>
+      <!-- Do not declare its Netty 4.2 here: that breaks applications on Netty 4.1 that pin Lettuce 6. See .ci/outside. -->
       <groupId>io.lettuce</groupId>
       <artifactId>lettuce-core</artifactId>
     </dependency>
