@@ -81,6 +81,18 @@ class ReadmeTest {
     }
 
     @Test
+    void theGradleRecipeHasEveryDependencyOfTheStarter() throws IOException {
+        List<String> dependencies = Pattern.compile(
+                        "<groupId>(.*)</groupId>\\s*<artifactId>(.*)</artifactId>\\s*<version>(.*)</version>")
+                .matcher(Files.readString(root().resolve("examples/starter/pom.xml")))
+                .results()
+                .skip(1) // the project itself
+                .map(found -> found.group(1) + ":" + found.group(2) + ":" + found.group(3))
+                .toList();
+        assertThat(Files.readString(root().resolve("docs/getting-started.md"))).contains(dependencies);
+    }
+
+    @Test
     void aPieceThatIsWrongWouldBeFound() {
         assertThat(errors("holdfast.lock(42).acquire();")).isNotEmpty();
     }

@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /** Runs workers side by side. It is also their gateway, and fails the test if they break one of its rules. */
@@ -34,17 +35,28 @@ class Batch implements Worker.Gateway {
         busy.remove(account);
     }
 
-    /** Runs one worker per client until the batch is empty. */
+    /** Runs one worker per client until the batch is done, and checks the gateway's rules. */
     void runOn(Holdfast... clients) throws Exception {
+        run(Worker::new, this, clients);
+        assertEquals(Set.of(), violations);
+    }
+
+    /** Fails unless every worker survives and sees the whole batch done. */
+    static void run(Supplier<Worker> factory, Worker.Gateway gateway, Holdfast... clients) throws Exception {
         List<Callable<Long>> workers = new ArrayList<>();
-        for (Holdfast client : clients) workers.add(() -> new Worker().run(client, "test", this));
+        for (Holdfast client : clients) workers.add(() -> factory.get().run(client, "test", gateway));
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
-            for (Future<Long> worker : threads.invokeAll(workers)) worker.get();
+            for (Future<Long> worker : threads.invokeAll(workers)) assertEquals(Worker.JOBS, worker.get());
         } finally {
             threads.shutdownNow();
         }
-        assertEquals(Set.of(), violations);
+    }
+
+    void assertNoJobWasLost() {
+        assertEquals(
+                LongStream.rangeClosed(1, Worker.JOBS).boxed().toList(),
+                charged.stream().distinct().sorted().toList());
     }
 
     void assertEachJobWasDoneOnce() {

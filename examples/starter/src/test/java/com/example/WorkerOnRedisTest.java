@@ -1,14 +1,11 @@
 package com.example;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.holdfast.Holdfast;
-import dev.holdfast.lock.HoldfastException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +29,10 @@ class WorkerOnRedisTest {
             System.out.println(reason); // Maven's console shows no reason for a skipped test
             abort(reason);
         }
-        redis = new GenericContainer<>("redis:8.6").withExposedPorts(6379);
+        redis = new GenericContainer<>("redis:8.6")
+                // Redis restarts inside the container, because a restarted container would get another port.
+                .withCommand("sh", "-c", "while true; do redis-server --protected-mode no; sleep 3; done")
+                .withExposedPorts(6379);
         redis.start();
         uri = "redis://" + redis.getHost() + ":" + redis.getMappedPort(6379);
     }
@@ -54,15 +54,17 @@ class WorkerOnRedisTest {
     }
 
     @Test
-    void aWorkerStopsWhenRedisIsDown() {
-        List<Long> charged = new ArrayList<>();
+    void aRestartOfRedisLosesNoJob() throws Exception {
+        Batch batch = new Batch();
+        AtomicBoolean restarted = new AtomicBoolean();
         Worker.Gateway gateway = (job, account, token) -> {
-            charged.add(job);
-            redis.stop();
+            if (job == 100 && !restarted.getAndSet(true))
+                assertDoesNotThrow(() -> redis.execInContainer("redis-cli", "shutdown", "nosave"));
+            batch.charge(job, account, token);
         };
         try (Holdfast holdfast = Holdfast.builder(uri).patience(Duration.ofSeconds(2)).connect()) {
-            assertThrows(HoldfastException.class, () -> new Worker().run(holdfast, "test", gateway));
+            Batch.run(Worker::new, gateway, holdfast, holdfast, holdfast);
         }
-        assertEquals(List.of(1L), charged);
+        batch.assertNoJobWasLost();
     }
 }
