@@ -46,6 +46,16 @@ final class WorkerFaults implements Page.Buttons {
         Optional<Holding> look() throws SQLException;
     }
 
+    /** A live worker cannot be stopped, as on a system without a {@code kill} program. */
+    private static final class CannotSignalException extends IOException {
+
+        private static final long serialVersionUID = 1L;
+
+        CannotSignalException(IOException cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
+
     /** Held while a fault is caused. */
     private final ReentrantLock faultLock = new ReentrantLock();
 
@@ -69,6 +79,8 @@ final class WorkerFaults implements Page.Buttons {
         faultLock.lockInterruptibly();
         try {
             return fault.inflict();
+        } catch (CannotSignalException failure) {
+            return Finding.notInjected("fault", String.valueOf(failure.getMessage()));
         } catch (IOException | SQLException | RuntimeException failure) {
             return new Finding("fault", false, failure.toString());
         } finally {
@@ -81,10 +93,8 @@ final class WorkerFaults implements Page.Buttons {
         String name = "lock holder killed";
         if (runState.running() < 2) return leftOut(name);
         Member victim = runningOnes().get(0);
-        // Holds take a millisecond, and the orders may run out before one is caught.
-        victim.jvm().send(new Cling(true));
         Optional<Holding> hold = caught(victim, () -> holds(victim).stream().findFirst());
-        if (hold.isEmpty()) return new Finding(name, false, victim + " was not caught holding a lock");
+        if (hold.isEmpty()) return Finding.notInjected(name, victim + " was not caught holding a lock");
         String locks = Text.count(holds(victim).size(), "lock");
         press(victim, "kill", hold, "");
         String text =
@@ -95,14 +105,22 @@ final class WorkerFaults implements Page.Buttons {
     /** Stops the worker while it has such a hold. What it reported just before it was stopped may be that it has left. */
     private Optional<Holding> caught(Member victim, Search hold)
             throws IOException, InterruptedException, SQLException {
+        // Holds take a millisecond, and the orders may run out before one is caught.
+        victim.jvm().send(new Cling(true));
         long begun = time.nanos();
         while (time.nanos() - begun < NANOS_TO_CATCH
                 && awaits(victim, () -> hold.look().isPresent())) {
-            victim.jvm().stop();
+            try {
+                victim.jvm().stop();
+            } catch (IOException e) {
+                victim.jvm().send(new Cling(false));
+                throw new CannotSignalException(e);
+            }
             Optional<Holding> caught = hold.look();
             if (caught.isPresent()) return caught;
             victim.jvm().resume();
         }
+        victim.jvm().send(new Cling(false));
         return Optional.empty();
     }
 
@@ -115,12 +133,8 @@ final class WorkerFaults implements Page.Buttons {
         if (runState.running() < 2) return leftOut(name);
         List<Member> running = runningOnes();
         Member victim = running.get(running.size() - 1);
-        victim.jvm().send(new Cling(true));
         Optional<Holding> caught = caught(victim, () -> wanted(victim));
-        if (caught.isEmpty()) {
-            victim.jvm().send(new Cling(false));
-            return new Finding(name, false, victim + " never held a contended lock");
-        }
+        if (caught.isEmpty()) return Finding.notInjected(name, victim + " never held a contended lock");
         Holding held = caught.get();
         press(victim, "pause", caught, "");
         boolean overtaken = awaits(victim, () -> isOvertaken(held));
@@ -140,7 +154,7 @@ final class WorkerFaults implements Page.Buttons {
     }
 
     private static Finding leftOut(String name) {
-        return new Finding(name, true, "skipped: all workers but one had been killed or paused manually");
+        return Finding.notInjected(name, "all workers but one had been killed or paused manually");
     }
 
     private List<Member> runningOnes() {

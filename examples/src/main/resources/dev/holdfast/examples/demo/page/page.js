@@ -24,8 +24,7 @@ let told;
 function sayPhase({ phase }) {
   if (phase === told) return;
   told = phase;
-  const text = { running: 'the run has started', passed: 'finished, all checks passed', failed: 'finished, a check failed' }[phase];
-  if (text) say(text, phase === 'failed');
+  if (phase === 'passed' || phase === 'failed') say(phases[phase](), phase === 'failed');
 }
 
 function showPhase(state) {
@@ -191,10 +190,11 @@ function showVerdict(state) {
   at('verdict').className = 'verdict ' + state.phase;
   at('verdict-title').textContent = state.phase === 'passed' ? 'All checks passed' : 'A check failed';
   at('checks').replaceChildren(...state.verdict.map(check => {
-    const row = make('li', check.passed ? '' : 'bad');
+    const [style, mark] = check.skipped ? ['skipped', '–'] : check.passed ? ['', '✓'] : ['bad', '✗'];
+    const row = make('li', style);
     const text = make('span', '', check.text.replace(/(\d) (?=\d{3})/g, '$1\u202f'));
     text.append(...check.details.map(detail => make('small', '', detail)));
-    row.append(make('span', 'mark', check.passed ? '✓' : '✗'), make('b', '', check.name), text);
+    row.append(make('span', 'mark', mark), make('b', '', check.name), text);
     return row;
   }));
 }

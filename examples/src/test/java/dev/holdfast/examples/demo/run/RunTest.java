@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -56,7 +57,9 @@ final class RunTest {
     }
 
     private static void assertPassed(LiveState result) {
-        assertThat(result.verdict()).filteredOn(finding -> !finding.passed()).isEmpty();
+        assertThat(result.verdict())
+                .filteredOn(finding -> !finding.passed() || finding.skipped())
+                .isEmpty();
         assertThat(result.passed()).isTrue();
         assertThat(result.verdict())
                 .extracting(Finding::name)
@@ -120,6 +123,21 @@ final class RunTest {
         assertThat(killed.text()).contains("took over");
         System.out.println(
                 "demo, " + (cluster ? "cluster" : "Sentinel") + ": " + killed.text() + "; " + killed.details());
+    }
+
+    @Tag("demo")
+    @Test
+    void aPauseWithoutAContendedLockIsSkipped() throws Exception {
+        List<Order> unrelated = IntStream.range(0, 200_000)
+                .mapToObj(i -> new Order("O-" + i, "A-" + i, "item", 1, 100))
+                .toList();
+        Orders orders = new Orders("the test", unrelated, List.of());
+        LiveState result = run(new Settings(Servers::start, 2, 1, 3, LEASE_MILLIS, STOCK, false, true, false, orders));
+        assertThat(result.passed()).as("%s", result.verdict()).isTrue();
+        assertThat(result.verdict())
+                .filteredOn(Finding::skipped)
+                .extracting(Finding::text)
+                .containsExactly("skipped, the fault could not be injected: worker 2 never held a contended lock");
     }
 
     @Test

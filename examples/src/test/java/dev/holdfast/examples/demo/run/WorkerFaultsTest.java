@@ -113,6 +113,7 @@ final class WorkerFaultsTest {
         }
         Finding finding = new WorkerFaults(runState, null, null, 2_000).kill();
         assertThat(finding.passed()).isTrue();
+        assertThat(finding.skipped()).isTrue();
         assertThat(finding.text()).startsWith("skipped");
     }
 
