@@ -155,6 +155,7 @@ public final class Ledger implements AutoCloseable {
         if (failed != null) throw failed;
         if (!written) throw new SQLException("the holds are not recorded within a minute");
         sql().update("CREATE INDEX by_time ON holds(account, entered)");
+        sql().update("CREATE INDEX by_account ON entries(account)");
     }
 
     /** Reads every hold, without its order: lock by lock, in the order of their start. */
