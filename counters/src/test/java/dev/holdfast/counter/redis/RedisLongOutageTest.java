@@ -131,6 +131,26 @@ class RedisLongOutageTest {
     }
 
     @Test
+    void aClusterThatIsDownButAnswersTopologyQueries() {
+        ClusterServers cluster = ClusterServers.start(3, 0, "--cluster-require-full-coverage", "yes");
+        servers = cluster;
+        connect(library -> library.openCluster(cluster.uri()));
+        RedisServer alive = cluster.primaryOf("order");
+        RedisServer dead = IntStream.range(0, 100)
+                .mapToObj(i -> cluster.primaryOf("other" + i))
+                .filter(server -> !server.equals(alive))
+                .findFirst()
+                .orElseThrow();
+        cluster.kill(dead);
+        await().atMost(GENEROUS).until(() -> alive.command("CLUSTER", "INFO").contains("cluster_state:fail"));
+        failLocksForARetryTimeout("order", () -> {});
+        assertCallsFailFast("order");
+        alive.config("cluster-require-full-coverage", "no");
+        awaitRecovery("order");
+        assertCallsRideOutABlip(alive, "order");
+    }
+
+    @Test
     void oneDeadShard() {
         ClusterServers cluster = ClusterServers.start(3, 0, "--cluster-require-full-coverage", "no");
         servers = cluster;

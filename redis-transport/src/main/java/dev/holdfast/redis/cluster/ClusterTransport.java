@@ -257,6 +257,7 @@ public final class ClusterTransport implements RedisTransport {
             outcome.whenComplete((answer, failure) -> {
                 Throwable cause = failure == null ? null : Futures.cause(failure);
                 node.recordOutcome(cause);
+                if (cause == null && slot >= 0) node.endOutage();
                 if (cause == null) reply.complete(answer);
                 else if (cause instanceof Redirection redirection) follow(node, redirection);
                 else fail(cause);

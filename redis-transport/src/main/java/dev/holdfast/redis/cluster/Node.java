@@ -145,11 +145,15 @@ final class Node implements CommandConnection {
      * @param failure null for a success
      */
     void recordOutcome(@Nullable Throwable failure) {
-        if (failure == null) outage.reset();
-        else outage.attachTo(failure);
+        if (failure != null) outage.attachTo(failure);
         boolean outcomeUnknown = failure instanceof OutcomeUnknownException;
         if (outcomeUnknown) suspectedNanos = time.nanos();
         if (unanswered != outcomeUnknown) unanswered = outcomeUnknown;
+    }
+
+    /** Only a command with keys ends an outage: a node answers topology queries while it loads, or the cluster is down. */
+    void endOutage() {
+        outage.reset();
     }
 
     /** Notes how this node sees the cluster. */

@@ -45,9 +45,9 @@ public final class DeferredTransport implements RedisTransport {
     private final Supplier<? extends RedisTransport> connect;
     private final MovableSubscriptions subscriptions = new MovableSubscriptions();
 
-    /** Guards that a new connection is either used or closed. No thread blocks while it holds this lock. */
     private final OutageClock outage = new OutageClock();
 
+    /** Guards that a new connection is either used or closed. No thread blocks while it holds this lock. */
     private final ReentrantLock lock = new ReentrantLock();
 
     private volatile @Nullable RedisTransport delegate;
