@@ -2,6 +2,7 @@ package dev.holdfast.rig;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,15 +53,21 @@ public record FoundServer(Path path, boolean isEngine, String origin) {
         try (InputStream in = Objects.requireNonNull(FoundServer.class.getResourceAsStream("find-server.sh"))) {
             Path folder = ScratchFolder.create("search");
             Path script = Files.write(folder.resolve("find-server.sh"), in.readAllBytes());
-            Path said = folder.resolve("said");
+            Path answered = folder.resolve("answer");
             Process search = new ProcessBuilder(
                             "sh", script.toString(), what, downloads(folder).toString())
-                    .redirectError(said.toFile())
+                    .redirectOutput(answered.toFile())
                     .start();
-            String[] answer = new String(search.getInputStream().readAllBytes(), UTF_8)
-                    .strip()
-                    .split(" ", 2);
-            String origin = new String(Files.readAllBytes(said), UTF_8).strip();
+            StringBuilder said = new StringBuilder();
+            try (BufferedReader messages = search.errorReader(UTF_8)) {
+                messages.lines().forEach(line -> {
+                    // Announces a long wait or an installation, so it cannot wait for the end of the search.
+                    if (line.startsWith("find-server: ")) System.err.println(line);
+                    else said.append(line).append('\n');
+                });
+            }
+            String[] answer = Files.readString(answered).strip().split(" ", 2);
+            String origin = said.toString().strip();
             if (answer.length < 2) throw Trouble.of(origin);
             return new FoundServer(Path.of(answer[1]), answer[0].equals("engine"), origin);
         } catch (IOException e) {

@@ -19,8 +19,13 @@ case $what in
 esac
 case $2 in /*) home=$2/$name ;; *) home=$PWD/$2/$name ;; esac
 log=$home/fetch.log
+image=redis:8.6 # as in FoundServer
+engine=
 
 has() { command -v "$1" >/dev/null 2>&1; }
+
+# FoundServer passes lines with this prefix on to the console.
+announce() { echo "find-server: $1" >&2; }
 
 works() {
   [ -x "$1" ] || return 1
@@ -59,14 +64,41 @@ installed() {
   [ $name != postgresql ] || for each in /usr/lib/postgresql/*/bin/initdb; do take "$each" 'as installed'; done
 }
 
-engine() {
+# within SECONDS COMMAND...: runs the command silently, and kills it after that time. macOS has no timeout(1).
+within() (
+  seconds=$1
+  shift
+  "$@" &
+  job=$!
+  (
+    while [ "$seconds" -gt 0 ]; do sleep 1 && seconds=$((seconds - 1)) || exit; done
+    kill -9 $job
+  ) &
+  timer=$!
+  wait $job
+  status=$?
+  kill $timer
+  exit $status
+) >/dev/null 2>&1
+
+take_engine() {
+  echo "$name: containers of $engine" >&2
+  echo "engine $(command -v "$engine")"
+  exit 0
+}
+
+# Takes the first running engine, if it has the image or can pull it soon.
+containers() {
   for each in docker podman; do
-    has $each || continue
-    if has timeout; then timeout 20 $each info; else $each info; fi >/dev/null 2>&1 || continue
-    echo "$name: containers of $each" >&2
-    echo "engine $(command -v $each)"
-    exit 0
+    has $each && within 20 $each info && engine=$each && break
   done
+  [ -n "$engine" ] || return
+  within 5 "$engine" image inspect $image && take_engine
+  # Otherwise every test JVM would wait for a pull that has failed before.
+  fetched
+  announce "pulling $image with $engine"
+  within 30 "$engine" pull $image && take_engine
+  announce "$engine could not pull $image within 30 s; trying a package"
 }
 
 # Downloads the package and those of its dependencies that are not installed. The arguments are options of apt-get.
@@ -122,7 +154,11 @@ fetch() {
     rm -rf "$home/conda"
     $each create -y -q -p "$home/conda" --override-channels -c conda-forge $conda >>"$log" 2>&1 && fetched
   done
-  if has brew; then brew install $name >>"$log" 2>&1 && fetched; fi
+  # Homebrew installs outside the checkout, so it is used only for the server that the build cannot do without.
+  if [ $name = redis ] && has brew; then
+    announce 'no Redis was found; running "brew install redis" ("brew uninstall redis" removes it)'
+    brew install redis >>"$log" 2>&1 && fetched
+  fi
 }
 
 install_command() {
@@ -140,8 +176,12 @@ install_command() {
 
 exec </dev/null
 installed
-[ "$what" != redis ] || engine
+[ "$what" != redis ] || containers
 fetch
+if [ -n "$engine" ]; then
+  announce "no package is available; pulling $image again, for up to 10 minutes"
+  within 600 "$engine" pull $image && take_engine
+fi
 [ -s "$log" ] && see=" (see $log)" || see=
 echo "no $title was found, and none could be fetched$see. Install it: $(install_command)" >&2
 exit 1

@@ -29,7 +29,7 @@ final class FindServerTest {
     void basicCommands(@TempDir Path folder) throws IOException {
         bin = Files.createDirectory(folder.resolve("a bin"));
         downloads = folder.resolve("the downloads");
-        for (String name : List.of("awk", "cat", "chmod", "cp", "grep", "ln", "mkdir", "rm", "sort")) {
+        for (String name : List.of("awk", "cat", "chmod", "cp", "grep", "ln", "mkdir", "rm", "sleep", "sort")) {
             Path real = Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
                     .map(each -> Path.of(each, name))
                     .filter(Files::isExecutable)
@@ -88,7 +88,50 @@ final class FindServerTest {
         fake(
                 "brew",
                 "here=${0%/*}; [ \"$1\" = --prefix ] && echo \"$here\" && exit; mkdir -p \"$here/opt/redis/bin\"; cp \"$here/server\" \"$here/opt/redis/bin/redis-server\"");
-        assertThat(find("redis")).contains("from Homebrew");
+        assertThat(find("redis")).containsSubsequence("running \"brew install redis\"", "from Homebrew");
+    }
+
+    @Test
+    void homebrewInstallsNothingButRedis() throws Exception {
+        // Root without setpriv cannot use a PostgreSQL that this machine may have.
+        fake("id", "echo 0");
+        fake("uname", "echo Darwin");
+        fake("brew", "[ \"$1\" = --prefix ] || : >\"$0.installed\"");
+        assertThat(find("postgres", 1)).contains("Install it: brew install postgresql");
+        assertThat(find("promtool", 1)).contains("Install it: brew install prometheus");
+        assertThat(bin.resolve("brew.installed")).doesNotExist();
+    }
+
+    @Test
+    void aMissingImageIsPulled() throws Exception {
+        fake("docker", "[ \"$1\" != image ]");
+        fake("micromamba", CONDA);
+        assertThat(find("redis")).contains("pulling " + FoundServer.REDIS_IMAGE + " with", "containers of docker");
+    }
+
+    @Test
+    void aFailedPullFallsThroughToAPackageAndIsNotRepeated() throws Exception {
+        fake("docker", "[ \"$1\" = info ]");
+        fake("micromamba", CONDA);
+        assertThat(find("redis")).contains("could not pull", "from conda-forge");
+        assertThat(find("redis")).contains("from conda-forge").doesNotContain("pulling");
+    }
+
+    @Test
+    void aPullThatHangsFallsThroughToAPackage() throws Exception {
+        // Once the pull has begun, the script's seconds take no time.
+        Files.move(
+                bin.resolve("sleep"), Files.createDirectory(bin.resolve("real")).resolve("sleep"));
+        fake("sleep", "[ -e \"${0%/*}/docker.pulls\" ] || exec \"${0%/*}/real/sleep\" 1");
+        fake("docker", "case $1 in image) false ;; pull) : >\"$0.pulls\"; exec \"${0%/*}/real/sleep\" 60 ;; esac");
+        fake("micromamba", CONDA);
+        assertThat(find("redis")).contains("could not pull", "from conda-forge");
+    }
+
+    @Test
+    void withoutAPackageThePullGetsMoreTime() throws Exception {
+        fake("docker", "case $1 in image) false ;; pull) [ -e \"$0.tried\" ] || ! : >\"$0.tried\" ;; esac");
+        assertThat(find("redis")).containsSubsequence("could not pull", "again", "containers of docker");
     }
 
     @Test
