@@ -83,8 +83,13 @@
     <!-- Processes that live for seconds spend more on the last compiler and on threads of a collector than they gain.
          Asynchronous stages use the common pool only where it has two threads at the least. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.util.concurrent.ForkJoinPool.common.parallelism=3</argLine>
+    <!-- The plain build reports each module's totals and failures. The test profiles also report each class. -->
+    <surefire.printSummary>false</surefire.printSummary>
     <!-- Tests with these tags have profiles. -->
-    <excludedGroups>topology,containers,demo,scenarios</excludedGroups>
+    <holdfast.profile.tags>topology,containers,demo,scenarios</holdfast.profile.tags>
+    <excludedGroups>${holdfast.profile.tags},long</excludedGroups>
+    <!-- The phase of Surefire executions that have long tests only. -->
+    <holdfast.long.phase>none</holdfast.long.phase>
     <!-- What the profile clients repeats in a module. -->
     <holdfast.client.tests>None</holdfast.client.tests>
     <!-- Which scenarios tools/check runs beside Redisson. -->
@@ -381,7 +386,10 @@
               <executable>sh</executable>
               <arguments>
                 <argument>-c</argument>
-                <argument>sh tools/rig/src/main/resources/dev/holdfast/rig/find-server.sh redis target/servers >/dev/null</argument>
+                <!-- Some tests cannot use a container. Their server is fetched here too, where the user sees it. -->
+                <argument>found=$(sh "$0" redis target/servers) || exit
+                  case $found in engine*) sh "$0" redis-program target/servers >/dev/null || true ;; esac</argument>
+                <argument>tools/rig/src/main/resources/dev/holdfast/rig/find-server.sh</argument>
               </arguments>
             </configuration>
           </execution>
@@ -513,8 +521,27 @@
       </properties>
     </profile>
     <profile>
+      <!-- Adds the tests tagged "long". Also active with -Dtest, so that a test that is asked for by name runs. The profiles
+           below override it. -->
+      <id>full</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups>${holdfast.profile.tags}</excludedGroups>
+        <surefire.printSummary>true</surefire.printSummary>
+        <holdfast.long.phase>test</holdfast.long.phase>
+      </properties>
+    </profile>
+    <profile>
       <!-- The contracts and the tests of connections, over the client library that holdfast.redis.transport names. -->
       <id>clients</id>
+      <properties>
+        <excludedGroups>${holdfast.profile.tags}</excludedGroups>
+        <surefire.printSummary>true</surefire.printSummary>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -535,6 +562,7 @@
       <properties>
         <groups>gate</groups>
         <excludedGroups>none</excludedGroups>
+        <surefire.printSummary>true</surefire.printSummary>
         <holdfast.forks>1</holdfast.forks>
       </properties>
     </profile>
@@ -544,6 +572,7 @@
       <properties>
         <groups>topology</groups>
         <excludedGroups>none</excludedGroups>
+        <surefire.printSummary>true</surefire.printSummary>
         <holdfast.forks>1</holdfast.forks>
       </properties>
     </profile>
@@ -553,6 +582,7 @@
       <properties>
         <groups>scenarios</groups>
         <excludedGroups>none</excludedGroups>
+        <surefire.printSummary>true</surefire.printSummary>
         <holdfast.forks>1</holdfast.forks>
         <holdfast.scenarios>*</holdfast.scenarios>
       </properties>
@@ -563,6 +593,7 @@
       <properties>
         <groups>containers</groups>
         <excludedGroups>none</excludedGroups>
+        <surefire.printSummary>true</surefire.printSummary>
       </properties>
     </profile>
     <profile>
@@ -571,6 +602,7 @@
       <properties>
         <groups>demo</groups>
         <excludedGroups>none</excludedGroups>
+        <surefire.printSummary>true</surefire.printSummary>
       </properties>
     </profile>
     <profile>
@@ -584,6 +616,11 @@
     <profile>
       <!-- Lettuce takes the native transport where it is on the class path, as in applications with Spring WebFlux. -->
       <id>epoll</id>
+      <properties>
+        <excludedGroups>${holdfast.profile.tags}</excludedGroups>
+        <surefire.printSummary>true</surefire.printSummary>
+        <holdfast.long.phase>test</holdfast.long.phase>
+      </properties>
       <dependencies>
         <dependency>
           <groupId>io.netty</groupId>

@@ -362,6 +362,7 @@
               </execution>
               <execution>
                 <id>application</id>
+                <phase>${holdfast.long.phase}</phase>
                 <goals>
                   <goal>test</goal>
                 </goals>
@@ -442,7 +443,7 @@
             <!-- Spring 6 and Tomcat 10 differ in what @Idempotent builds on. -->
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <excludedGroups>${excludedGroups}</excludedGroups>
+              <excludedGroups>${holdfast.profile.tags}</excludedGroups>
               <includes>
                 <include>**/ApplicationTest.java</include>
                 <include>**/IdempotentTest.java</include>

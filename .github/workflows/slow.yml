@@ -25,23 +25,26 @@ jobs:
           - mvn verify -Pdemo
           - mvn verify -Pepoll
           - mvn verify -Pframeworks -pl examples/quarkus,examples/micronaut
+          - mvn surefire:test -pl counters -Dtest=RedisFleetTest -Dholdfast.fleet=true
+          - mvn surefire:test -pl examples -Dtest=RealTrackTest -Dholdfast.races=all
+          - mvn surefire:test -pl lock-core -Dtest='MariaGatesTest*'
           - tools/mutants/run
           - .ci/outside
-          - mvn surefire:test -pl redis-transport,lock-redis,counters -Dholdfast.redis.transport=redisson
-          - mvn surefire:test -pl redis-transport,lock-redis,counters -Dholdfast.redis.transport=jedis
+          - mvn surefire:test -Pfull -pl redis-transport,lock-redis,counters -Dholdfast.redis.transport=redisson
+          - mvn surefire:test -Pfull -pl redis-transport,lock-redis,counters -Dholdfast.redis.transport=jedis
           # What most applications on Spring Boot 3 have.
-          - mvn surefire:test -pl redis-transport,lock-redis,counters,holdfast -Dholdfast.redis.transport=redisson -Dredisson.version=3.52.0
+          - mvn surefire:test -Pfull -pl redis-transport,lock-redis,counters,holdfast -Dholdfast.redis.transport=redisson -Dredisson.version=3.52.0
           # What Spring Boot 3.5, 4.0, 4.1 and 4.2 manage.
-          - mvn surefire:test -pl redis-transport,lock-redis,counters -Dholdfast.redis.transport=jedis -Djedis.version=6.0.0
-          - mvn surefire:test -pl redis-transport,lock-redis,counters -Dholdfast.redis.transport=jedis -Djedis.version=7.0.0
-          - mvn surefire:test -pl redis-transport,lock-redis,counters -Dholdfast.redis.transport=jedis -Djedis.version=7.4.1
-          - mvn surefire:test -pl redis-transport,lock-redis,counters,holdfast -Dlettuce.version=6.6.0.RELEASE -Dnetty.version=4.1.118.Final -Dreactor.version=3.6.6
-          - mvn surefire:test -pl redis-transport,lock-redis,counters,holdfast -Dlettuce.version=6.8.2.RELEASE -Dnetty.version=4.1.125.Final -Dreactor.version=3.6.6
-          - mvn surefire:test -pl redis-transport,lock-redis,counters,holdfast -Dlettuce.version=7.5.2.RELEASE -Dreactor.version=3.6.6
-          - mvn surefire:test -pl redis-transport,lock-redis,counters,holdfast -Dlettuce.version=7.8.0.RELEASE
-          - mvn surefire:test -pl spring -Dholdfast.spring-boot=3.5.16
-          - mvn surefire:test -pl spring -Dholdfast.spring-boot=4.0.10
-          - mvn surefire:test -pl spring -Dholdfast.spring-boot=4.1.3
+          - mvn surefire:test -Pfull -pl redis-transport,lock-redis,counters -Dholdfast.redis.transport=jedis -Djedis.version=6.0.0
+          - mvn surefire:test -Pfull -pl redis-transport,lock-redis,counters -Dholdfast.redis.transport=jedis -Djedis.version=7.0.0
+          - mvn surefire:test -Pfull -pl redis-transport,lock-redis,counters -Dholdfast.redis.transport=jedis -Djedis.version=7.4.1
+          - mvn surefire:test -Pfull -pl redis-transport,lock-redis,counters,holdfast -Dlettuce.version=6.6.0.RELEASE -Dnetty.version=4.1.118.Final -Dreactor.version=3.6.6
+          - mvn surefire:test -Pfull -pl redis-transport,lock-redis,counters,holdfast -Dlettuce.version=6.8.2.RELEASE -Dnetty.version=4.1.125.Final -Dreactor.version=3.6.6
+          - mvn surefire:test -Pfull -pl redis-transport,lock-redis,counters,holdfast -Dlettuce.version=7.5.2.RELEASE -Dreactor.version=3.6.6
+          - mvn surefire:test -Pfull -pl redis-transport,lock-redis,counters,holdfast -Dlettuce.version=7.8.0.RELEASE
+          - mvn surefire:test -Pfull -pl spring -Dholdfast.spring-boot=3.5.16
+          - mvn surefire:test -Pfull -pl spring -Dholdfast.spring-boot=4.0.10
+          - mvn surefire:test -Pfull -pl spring -Dholdfast.spring-boot=4.1.3
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-java@v4
@@ -53,6 +56,8 @@ jobs:
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends redis-server
       - if: contains(matrix.tests, '-Pdemo')
         run: sudo apt-get install -y -qq --no-install-recommends prometheus
+      - if: contains(matrix.tests, 'Maria')
+        run: sudo apt-get install -y -qq --no-install-recommends mariadb-server
       - if: contains(matrix.tests, 'surefire') || contains(matrix.tests, '-Pframeworks')
         run: mvn install -DskipTests
       - run: ${{ matrix.tests }}

@@ -2,7 +2,7 @@
 FROM maven:3.9-eclipse-temurin-17 AS build
 WORKDIR /holdfast
 COPY . .
-RUN mvn -B -ntp -q -pl examples -am package -DskipTests -Dspotless.check.skip=true
+RUN mvn -B -ntp -q -pl examples -am package -DskipTests
 
 # Ubuntu's, for its kill: the demo stops and resumes workers with it.
 FROM eclipse-temurin:17-jre-jammy

@@ -3,11 +3,13 @@ package dev.holdfast;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.holdfast.lock.architecture.OneWayToBlock;
 import dev.holdfast.lock.architecture.OneWayToLog;
 
+@ArchTag("long")
 @AnalyzeClasses(packages = "dev.holdfast", importOptions = ArchitectureTest.ThisModule.class)
 class ArchitectureTest {
 

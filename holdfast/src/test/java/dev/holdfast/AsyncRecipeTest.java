@@ -20,11 +20,13 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The asynchronous recipe of docs/using-locks.md holds its lock for as long as its work runs, and no longer. */
 @Timeout(60)
+@Tag("long")
 class AsyncRecipeTest {
 
     private static final Duration GENEROUS = Duration.ofSeconds(30);

@@ -14,12 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Applications on a trimmed runtime, and applications whose files are replaced while they run. */
+@Tag("long")
 class DeploymentTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What clients that hold and await nothing cost real servers, and what happens when they wake up. */
 @Timeout(300)
+@Tag("long")
 class IdleClientsTest {
 
     private static final Duration MINUTE = Duration.ofMinutes(1);

@@ -13,12 +13,14 @@ import io.lettuce.core.cluster.RedisClusterClient;
 import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 
 /** What the application has set for its own client applies to the connections of the facade, too. */
+@Tag("long")
 class OwnClientSettingsTest {
 
     private static final String SETTINGS = "?clientName=shop&timeout=4s";

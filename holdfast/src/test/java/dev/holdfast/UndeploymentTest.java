@@ -11,11 +11,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A web application that was stopped must leave the memory of its server. */
 @Timeout(120)
+@Tag("long")
 class UndeploymentTest {
 
     /** What the application does: loaded anew, with all classes but those of the JDK. */

@@ -22,11 +22,13 @@ import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A server that answers and lets nobody write: what can be read of it, and what cannot. */
 @Timeout(90)
+@Tag("long")
 class WritesRefusedTest {
 
     private static final Duration WINDOW = Duration.ofSeconds(2);

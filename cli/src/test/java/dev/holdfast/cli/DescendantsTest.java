@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** No process that the command has started works on without the lock, and none is killed while it still has time. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "detached processes are found through /proc")
+@Tag("long")
 class DescendantsTest {
 
     private final RedisServer server = RedisServer.shared();

@@ -30,12 +30,14 @@ import java.util.function.LongFunction;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.DefaultJedisClientConfig;
 
 /** Each trouble is made on a server of this test, and {@code holdfast doctor} has to find that one and no other. */
+@Tag("long")
 class DoctorTest {
 
     /** A server without trouble. */

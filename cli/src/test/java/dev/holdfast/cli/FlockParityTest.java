@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the same scripts under {@code flock} and under {@code holdfast run}, and compares what the command saw. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs flock and setsid of util-linux, and /proc")
+@Tag("long")
 class FlockParityTest {
 
     private final RedisServer server = RedisServer.shared();

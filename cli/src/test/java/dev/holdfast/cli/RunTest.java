@@ -28,6 +28,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code holdfast run} as real processes on a real server. */
+@Tag("long")
 class RunTest {
 
     private static final Duration GENEROUS = Duration.ofSeconds(60);

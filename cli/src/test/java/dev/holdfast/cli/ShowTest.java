@@ -26,12 +26,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The subcommands that look at locks, or change them, on a real server. */
+@Tag("long")
 class ShowTest {
 
     /** Clears the screen, colours it red, turns the direction of the text, ends a JSON string, and ends a line. */

@@ -10,6 +10,7 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.properties.HasName;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
@@ -20,6 +21,7 @@ import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.spi.TimeSource;
 
 /** Dependency rules of this module, and calls that are forbidden in it. */
+@ArchTag("long")
 @AnalyzeClasses(
         packages = {"dev.holdfast.counter", "dev.holdfast.saga"},
         importOptions = ImportOption.DoNotIncludeTests.class)

@@ -6,11 +6,13 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 import dev.holdfast.examples.demo.metrics.Telemetry;
 
+@ArchTag("long")
 @AnalyzeClasses(packages = "dev.holdfast.examples", importOptions = ImportOption.DoNotIncludeTests.class)
 final class ExamplesArchitectureTest {
 

@@ -9,6 +9,7 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.holdfast.lock.architecture.OneWayToBlock;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@ArchTag("long")
 @AnalyzeClasses(
         packages = {"dev.holdfast.redis", "dev.holdfast.lock.redis"},
         importOptions = {ImportOption.DoNotIncludeTests.class, RedisArchitectureTest.NoTestJars.class})

@@ -13,11 +13,13 @@ import dev.holdfast.redis.testing.RedisServer;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A primary that becomes a replica and takes writes all the same, for clients that know it by a plain address. */
 @Timeout(60)
+@Tag("long")
 class RedisDemotedServerTest {
 
     private static final Duration LEASE = Duration.ofSeconds(20);

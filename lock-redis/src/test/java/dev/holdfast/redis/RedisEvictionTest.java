@@ -11,11 +11,13 @@ import dev.holdfast.redis.testing.ClientLibrary;
 import dev.holdfast.redis.testing.RedisServer;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A server that is short of memory and throws a lease away, as most hosted services do unless told otherwise. */
 @Timeout(90)
+@Tag("long")
 class RedisEvictionTest {
 
     /** The next renewal is due in minutes. */

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.redisson.Redisson;
@@ -39,6 +40,7 @@ import redis.clients.jedis.DefaultRedisCredentials;
 
 /** Passwords that expire, on a server that ends a connection when the one expires with which it logged in. */
 @Timeout(60)
+@Tag("long")
 class RedisExpiringPasswordTest {
 
     private static final String INTERVAL = "holdfast.credentials.interval";

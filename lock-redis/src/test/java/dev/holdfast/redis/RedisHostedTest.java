@@ -21,6 +21,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The shortest proof that locks work on hosted services. All contracts run there with the profile {@code topologies}. */
 @Timeout(90)
+@Tag("long")
 class RedisHostedTest {
 
     private static final LeaseOptions LONG = LeaseOptions.defaults().withDuration(Duration.ofMinutes(10));

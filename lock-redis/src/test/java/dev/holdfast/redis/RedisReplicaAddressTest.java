@@ -13,11 +13,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A client that was given the address of a replica. */
 @Timeout(60)
+@Tag("long")
 class RedisReplicaAddressTest {
 
     private static final Duration LEASE = Duration.ofSeconds(20);

@@ -16,6 +16,7 @@ import dev.holdfast.redis.testing.RedisServer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Proxies and managed services that refuse HELLO, each with its own error text: everything else works, with RESP2. */
 @Timeout(60)
+@Tag("long")
 class RedisWithoutHelloTest {
 
     private static final Duration LEASE = Duration.ofSeconds(20);

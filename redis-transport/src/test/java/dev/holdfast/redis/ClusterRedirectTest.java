@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnumSource(
         value = Transports.class,
         names = {"LETTUCE_OF_ITS_OWN", "REDISSON_OF_THE_APPLICATION"})
+@Tag("long")
 class ClusterRedirectTest {
 
     private static final Script COUNT = Script.load(ClusterRedirectTest.class, "count.lua");

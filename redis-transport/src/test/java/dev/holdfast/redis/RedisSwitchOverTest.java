@@ -14,11 +14,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A client that reaches the primary by a name or a proxy, with a connection for commands and another for messages. */
 @Timeout(60)
+@Tag("long")
 class RedisSwitchOverTest {
 
     private static final Script WRITE = Script.of("write", "return {redis.call('SET', KEYS[1], '1')['ok'], ARGV[1]}");

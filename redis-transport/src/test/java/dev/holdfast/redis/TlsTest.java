@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ import redis.clients.jedis.JedisClientConfig;
 
 /** TLS connections: the accepted certificates, and the messages if a certificate is refused. */
 @Timeout(120)
+@Tag("long")
 class TlsTest {
 
     private static final Script PING = Script.of("ping", "return {redis.call('PING').ok, ARGV[1]}");

@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.EnumMap;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.params.Parameter;
@@ -66,6 +67,7 @@ final class TransportContracts {
         }
     }
 
+    @Tag("long")
     static class BehindASentinel extends OverEachLibrary {
 
         private final RedisServer primary = closedAtTheEnd(RedisServer.start());
@@ -82,6 +84,7 @@ final class TransportContracts {
         }
     }
 
+    @Tag("long")
     static class OnACluster extends OverEachLibrary {
 
         private final ClusterServers cluster = closedAtTheEnd(ClusterServers.start(1, 0));

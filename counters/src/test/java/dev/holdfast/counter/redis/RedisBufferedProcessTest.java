@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** The end of a process that uses a buffered counter. */
 @Tag("slow")
+@Tag("long")
 class RedisBufferedProcessTest {
 
     private final RedisServer server = RedisServer.shared();

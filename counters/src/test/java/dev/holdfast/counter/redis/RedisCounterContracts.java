@@ -8,12 +8,14 @@ import dev.holdfast.counter.contract.IdSequenceContract;
 import dev.holdfast.counter.contract.RateLimiterContract;
 import dev.holdfast.counter.contract.ReservationContract;
 import dev.holdfast.counter.contract.WindowedCounterContract;
+import org.junit.jupiter.api.Tag;
 
 /** The contracts of counters on a Redis. Some others are classes of their own beside this one, with further tests. */
 class RedisCounterContracts {
 
     static class AtomicCounter extends AtomicCounterContract implements OnRedis {}
 
+    @Tag("long")
     static class BoundedCounter extends BoundedCounterContract implements OnRedis {}
 
     static class BufferedCounter extends BufferedCounterContract implements OnRedis {}
@@ -24,6 +26,7 @@ class RedisCounterContracts {
 
     static class RateLimiter extends RateLimiterContract implements OnRedis {}
 
+    @Tag("long")
     static class Reservation extends ReservationContract implements OnRedis {}
 
     static class WindowedCounter extends WindowedCounterContract implements OnRedis {}

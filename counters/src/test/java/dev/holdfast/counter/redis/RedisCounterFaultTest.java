@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Network and server faults between a client and a real server. */
+@Tag("long")
 class RedisCounterFaultTest extends ThroughAProxy {
 
     private static final CounterOptions ONCE = CounterOptions.defaults().withExactlyOnce(true);

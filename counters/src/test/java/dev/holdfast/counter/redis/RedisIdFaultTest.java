@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Id sequences on a real server: the key, the server's clock, and loss of data. */
 @Timeout(120)
+@Tag("long")
 class RedisIdFaultTest extends RealClients {
 
     private static final String KEY = "holdfast:{i}:ids";

@@ -17,11 +17,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Network and server faults between a client of a guard and a real server. */
+@Tag("long")
 class RedisIdempotencyGuardFaultTest extends ThroughAProxy {
 
     private final AtomicInteger runs = new AtomicInteger();

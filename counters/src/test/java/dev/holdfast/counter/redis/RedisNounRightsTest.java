@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Users who may run only some commands of the scripts of windows, versions, sequences and regions. */
 @Tag("slow")
 @Timeout(60)
+@Tag("long")
 class RedisNounRightsTest {
 
     private static final String WINDOW = "holdfast:{n}:window";

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rate limits on a real server: the keys, the server's clock, faults, and the arithmetic. */
 @Timeout(120)
+@Tag("long")
 class RedisRateFaultTest extends RealClients {
 
     private static final String KEY = "holdfast:{r}:rate";

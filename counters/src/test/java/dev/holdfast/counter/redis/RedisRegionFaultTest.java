@@ -16,6 +16,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Regional counters on two servers: regions that are cut off, and servers that forget or were restored from a backup. */
 @Timeout(120)
+@Tag("long")
 class RedisRegionFaultTest extends ThroughAProxy {
 
     private static final String KEY = "holdfast:{likes}:regions";

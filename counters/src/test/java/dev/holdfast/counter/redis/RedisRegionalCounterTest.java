@@ -7,7 +7,9 @@ import dev.holdfast.redis.testing.RedisServer;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
+@Tag("long")
 class RedisRegionalCounterTest extends RegionalCounterContract implements OnRedis {
 
     private static List<RedisServer> others;

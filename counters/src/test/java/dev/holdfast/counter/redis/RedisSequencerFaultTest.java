@@ -15,11 +15,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Network and server faults between a client of a sequencer and a real server. */
+@Tag("long")
 class RedisSequencerFaultTest extends ThroughAProxy {
 
     private final List<Long> handed = new CopyOnWriteArrayList<>();

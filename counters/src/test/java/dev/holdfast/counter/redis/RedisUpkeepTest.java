@@ -36,11 +36,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Claims and permits can be renewed and released through an open circuit breaker, which rejects new work. */
 @Timeout(60)
+@Tag("long")
 class RedisUpkeepTest {
 
     /** Longer than any test, so that nothing ends unless it is released. */

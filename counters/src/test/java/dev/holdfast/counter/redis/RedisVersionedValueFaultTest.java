@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Network and server faults between a client of a versioned value and a real server. */
 @Tag("slow")
+@Tag("long")
 class RedisVersionedValueFaultTest extends ThroughAProxy {
 
     private VersionedValue<Integer> value;

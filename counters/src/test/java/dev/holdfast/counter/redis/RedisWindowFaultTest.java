@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Windowed counters on a real server: the key, the server's clock, and lost answers. */
 @Timeout(120)
+@Tag("long")
 class RedisWindowFaultTest extends RealClients {
 
     private static final String KEY = "holdfast:{w}:window";

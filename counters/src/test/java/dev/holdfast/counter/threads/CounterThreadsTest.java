@@ -22,8 +22,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 
 /** Threads that count on one counter. */
+@Tag("long")
 class CounterThreadsTest {
 
     private static final CounterOptions ONCE = CounterOptions.defaults().withExactlyOnce(true);

@@ -11,6 +11,7 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.holdfast.lock.internal.Randomness;
@@ -26,10 +27,13 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What keeps the engine simulable and the public surface small. */
+@ArchTag("long")
 @AnalyzeClasses(packages = LockCoreArchitectureTest.ROOT, importOptions = ImportOption.DoNotIncludeTests.class)
+@Tag("long")
 class LockCoreArchitectureTest {
 
     static final String ROOT = "dev.holdfast.lock";

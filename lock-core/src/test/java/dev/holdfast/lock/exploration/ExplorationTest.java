@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.lock.exploration.Explorer.Result;
 import java.util.EnumSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Runs the engine under every schedule of a few faults. {@code -Dholdfast.exploration.faults=N} sets how many there are at
  * most; each one more makes some hundred times as many schedules.
  */
+@Tag("long")
 class ExplorationTest {
 
     private static final int FAULTS = Integer.getInteger("holdfast.exploration.faults", 0);

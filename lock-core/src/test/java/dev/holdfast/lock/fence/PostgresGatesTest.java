@@ -7,11 +7,13 @@ import java.sql.SQLException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** On a real PostgreSQL; the fence gate at each level of isolation it has. */
+@Tag("long")
 class PostgresGatesTest {
 
     private static PostgresServer server;

@@ -40,6 +40,7 @@ import dev.holdfast.lock.contract.SerialThreadsContract;
 import dev.holdfast.lock.contract.SharedStoreContract;
 import dev.holdfast.lock.contract.SilentWaiterContract;
 import dev.holdfast.lock.contract.YieldRequestContract;
+import org.junit.jupiter.api.Tag;
 
 /**
  * The contracts on the store in memory. The build runs each nested class for itself, in several processes. One of
@@ -112,6 +113,7 @@ class InMemoryContracts {
 
     static class Retention extends RetentionContract implements InMemory {}
 
+    @Tag("long")
     static class RunOnce extends RunOnceContract implements InMemory {}
 
     static class Semaphore extends SemaphoreContract implements InMemory {}

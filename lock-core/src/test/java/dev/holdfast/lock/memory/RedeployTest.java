@@ -8,11 +8,13 @@ import dev.holdfast.lock.testing.Deployment;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** An application that has closed its clients leaves nothing behind in its application server. */
 @Timeout(60)
+@Tag("long")
 class RedeployTest {
 
     @Test

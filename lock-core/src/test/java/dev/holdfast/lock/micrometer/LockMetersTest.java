@@ -45,9 +45,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The values of the meters, in virtual time. */
+@Tag("long")
 class LockMetersTest {
 
     private static final Duration LEASE = Duration.ofSeconds(10);

@@ -8,6 +8,7 @@ import java.util.logging.Logger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Runs the engine under thousands of random fault profiles. {@code -Dholdfast.simulation.seeds=N} sets the number of
  * seeds, {@code -Dholdfast.simulation.seed=S} replays one and prints its last events.
  */
+@Tag("long")
 class SimulationTest {
 
     private static final long SEEDS = Long.getLong("holdfast.simulation.seeds", 210);

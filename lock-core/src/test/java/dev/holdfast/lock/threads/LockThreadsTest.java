@@ -13,8 +13,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 
 /** Threads that share a lock. */
+@Tag("long")
 class LockThreadsTest {
 
     private static Schedule.Task holdsTwice(Server server, DistributedLock lock) {

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A quorum of three real servers that crash, freeze and lose data, over both client libraries. */
 @SuppressWarnings("try") // servers that only have to be there
+@Tag("long")
 class QuorumOfServersTest {
 
     private static final Duration SHORT = Duration.ofMillis(1500);

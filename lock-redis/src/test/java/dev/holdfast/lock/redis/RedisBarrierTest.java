@@ -6,6 +6,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
+@Tag("long")
 class RedisBarrierTest extends BarrierContract {
 
     private final RedisMeetings redis = new RedisMeetings();

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Locks on a server whose wall clock is set forward and back while a lease is held. */
 @Timeout(120)
+@Tag("long")
 class RedisClockTest {
 
     private static final LeaseOptions SHORT = LeaseOptions.defaults().withDuration(Duration.ofSeconds(3));

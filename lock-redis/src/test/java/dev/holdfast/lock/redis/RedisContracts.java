@@ -44,41 +44,54 @@ import org.junit.jupiter.api.Tag;
 class RedisContracts {
 
     @Tag("slow")
+    @Tag("long")
     static class Closing extends ClosingContract implements OnRedis {}
 
     @Tag("slow")
+    @Tag("long")
     static class Conversion extends ConversionContract implements OnRedis {}
 
+    @Tag("long")
     static class DeadWaiter extends DeadWaiterContract implements OnRedis {}
 
+    @Tag("long")
     static class Deadlock extends DeadlockContract implements OnRedis {}
 
     @Tag("slow")
     static class Fencing extends FencingContract implements OnRedis {}
 
+    @Tag("long")
     static class ForceRelease extends ForceReleaseContract implements OnRedis {}
 
+    @Tag("long")
     static class Inspection extends InspectionContract implements OnRedis {}
 
+    @Tag("long")
     static class JavaLock extends JavaLockContract implements OnRedis {}
 
     @Tag("slow")
+    @Tag("long")
     static class JavaReadWriteLock extends JavaReadWriteLockContract implements OnRedis {}
 
     @Tag("slow")
+    @Tag("long")
     static class LeaderElection extends LeaderElectionContract implements OnRedis {}
 
+    @Tag("long")
     static class LeaderListener extends LeaderListenerContract implements OnRedis {}
 
     @Tag("slow")
+    @Tag("long")
     static class LeaderTask extends LeaderTaskContract implements OnRedis {}
 
     @Tag("slow")
     static class Lease extends LeaseContract implements OnRedis {}
 
     @Tag("slow")
+    @Tag("long")
     static class LeaseFault extends LeaseFaultContract implements OnRedis {}
 
+    @Tag("long")
     static class LeaseStore extends LeaseStoreContract implements OnRedis {}
 
     static class Lock extends LockContract implements OnRedis {}
@@ -86,12 +99,14 @@ class RedisContracts {
     static class LockBadInput extends LockBadInputContract implements OnRedis {}
 
     @Tag("slow")
+    @Tag("long")
     static class LockCancellation extends LockCancellationContract implements OnRedis {}
 
     static class LockFairness extends LockFairnessContract implements OnRedis {}
 
     static class FullLease extends FullLeaseContract implements OnRedis {}
 
+    @Tag("long")
     static class LockListener extends LockListenerContract implements OnRedis {}
 
     @Tag("slow")
@@ -100,39 +115,50 @@ class RedisContracts {
     @Tag("slow")
     static class MinimumHold extends MinimumHoldContract implements OnRedis {}
 
+    @Tag("long")
     static class MultiLock extends MultiLockContract implements OnRedis {}
 
+    @Tag("long")
     static class Names extends NamesContract implements OnRedis {}
 
     static class ObservedLeader extends ObservedLeaderContract implements OnRedis {}
 
+    @Tag("long")
     static class ReadWrite extends ReadWriteContract implements OnRedis {}
 
     @Tag("slow")
+    @Tag("long")
     static class ReadWriteFault extends ReadWriteFaultContract implements OnRedis {}
 
+    @Tag("long")
     static class Reconnect extends ReconnectContract implements OnRedis {}
 
+    @Tag("long")
     static class Retention extends RetentionContract implements OnRedis {}
 
     @Tag("slow")
+    @Tag("long")
     static class RunOnce extends RunOnceContract implements OnRedis {}
 
     static class Semaphore extends SemaphoreContract implements OnRedis {}
 
     @Tag("slow")
+    @Tag("long")
     static class SemaphoreFault extends SemaphoreFaultContract implements OnRedis {}
 
     @Tag("slow")
     static class SemaphoreSize extends SemaphoreSizeContract implements OnRedis {}
 
     @Tag("slow")
+    @Tag("long")
     static class Serial extends SerialContract implements OnRedis {}
 
     @Tag("slow")
+    @Tag("long")
     static class SerialThreads extends SerialThreadsContract implements OnRedis {}
 
     @Tag("slow")
+    @Tag("long")
     static class SharedStore extends SharedStoreContract implements OnRedis {}
 
     static class YieldRequest extends YieldRequestContract implements OnRedis {}

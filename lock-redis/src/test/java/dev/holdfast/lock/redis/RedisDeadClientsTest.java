@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 /** Processes that hold locks and wait for others, and are killed or terminated. */
 @Tag("slow")
 @Timeout(180)
+@Tag("long")
 class RedisDeadClientsTest {
 
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(10);

@@ -21,11 +21,13 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Unusual names are kept exactly in keys, scripts, messages and the lists of the inspector. */
 @Timeout(60)
+@Tag("long")
 class RedisFuzzedNamesTest {
 
     private static final Duration LEASE = Duration.ofSeconds(60);

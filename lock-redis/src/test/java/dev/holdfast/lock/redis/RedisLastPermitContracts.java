@@ -25,31 +25,41 @@ class RedisLastPermitContracts {
     }
 
     @Tag("slow")
+    @Tag("long")
     static class Lease extends LeaseContract implements LastPermit {}
 
     @Tag("slow")
+    @Tag("long")
     static class LeaseFault extends LeaseFaultContract implements LastPermit {}
 
     @Tag("slow")
+    @Tag("long")
     static class Lock extends LockContract implements LastPermit {}
 
     @Tag("slow")
+    @Tag("long")
     static class LockBadInput extends LockBadInputContract implements LastPermit {}
 
     @Tag("slow")
+    @Tag("long")
     static class LockCancellation extends LockCancellationContract implements LastPermit {}
 
     @Tag("slow")
+    @Tag("long")
     static class LockFairness extends LockFairnessContract implements LastPermit {}
 
+    @Tag("long")
     static class FullLease extends FullLeaseContract implements LastPermit {}
 
     @Tag("slow")
+    @Tag("long")
     static class LockListener extends LockListenerContract implements LastPermit {}
 
     @Tag("slow")
+    @Tag("long")
     static class LockWait extends LockWaitContract implements LastPermit {}
 
     @Tag("slow")
+    @Tag("long")
     static class MinimumHold extends MinimumHoldContract implements LastPermit {}
 }

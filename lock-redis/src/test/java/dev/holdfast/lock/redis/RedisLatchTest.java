@@ -6,6 +6,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
+@Tag("long")
 class RedisLatchTest extends LatchContract {
 
     private final RedisMeetings redis = new RedisMeetings();

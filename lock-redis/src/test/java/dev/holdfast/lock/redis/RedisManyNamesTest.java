@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 /** Waiting for many names needs no additional connections. */
 @Tag("slow")
 @Timeout(120)
+@Tag("long")
 class RedisManyNamesTest {
 
     private static final int NAMES = 5_000;

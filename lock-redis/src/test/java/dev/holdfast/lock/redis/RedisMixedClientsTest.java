@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
  * directions are covered.
  */
 @Tag("slow") // uses both libraries by itself
+@Tag("long")
 class RedisMixedClientsTest {
 
     interface Mixed extends Binding {

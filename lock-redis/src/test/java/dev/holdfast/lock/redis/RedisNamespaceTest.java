@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Two environments on one server: a client sends no key and no channel outside its namespace. */
 @Timeout(60)
+@Tag("long")
 class RedisNamespaceTest {
 
     private static final UnaryOperator<RedisTransport> STAGING = NamespacedTransport.in("staging");

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 /** Held locks while a server replies but refuses all writes. */
 @Tag("slow") // leases are waited out
 @Timeout(90)
+@Tag("long")
 class RedisTroubledServerTest {
 
     private static final LeaseOptions BRIEF = LeaseOptions.defaults().withDuration(Duration.ofSeconds(5));

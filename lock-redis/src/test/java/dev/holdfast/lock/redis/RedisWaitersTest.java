@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The data that the server stores for waiters, and its expiry. */
 @Tag("slow")
 @Timeout(120)
+@Tag("long")
 class RedisWaitersTest {
 
     private static final String NAME = "wanted";

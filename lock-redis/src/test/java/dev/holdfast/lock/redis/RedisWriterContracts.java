@@ -27,37 +27,49 @@ class RedisWriterContracts {
     }
 
     @Tag("slow")
+    @Tag("long")
     static class Fencing extends FencingContract implements Writer {}
 
     @Tag("slow")
+    @Tag("long")
     static class JavaLock extends JavaLockContract implements Writer {}
 
     @Tag("slow")
+    @Tag("long")
     static class Lease extends LeaseContract implements Writer {}
 
     @Tag("slow")
+    @Tag("long")
     static class LeaseFault extends LeaseFaultContract implements Writer {}
 
     @Tag("slow")
+    @Tag("long")
     static class Lock extends LockContract implements Writer {}
 
     @Tag("slow")
+    @Tag("long")
     static class LockBadInput extends LockBadInputContract implements Writer {}
 
     @Tag("slow")
+    @Tag("long")
     static class LockCancellation extends LockCancellationContract implements Writer {}
 
     @Tag("slow")
+    @Tag("long")
     static class LockFairness extends LockFairnessContract implements Writer {}
 
+    @Tag("long")
     static class FullLease extends FullLeaseContract implements Writer {}
 
     @Tag("slow")
+    @Tag("long")
     static class LockListener extends LockListenerContract implements Writer {}
 
     @Tag("slow")
+    @Tag("long")
     static class LockWait extends LockWaitContract implements Writer {}
 
     @Tag("slow")
+    @Tag("long")
     static class MinimumHold extends MinimumHoldContract implements Writer {}
 }

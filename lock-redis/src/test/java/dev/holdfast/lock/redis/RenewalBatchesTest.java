@@ -23,11 +23,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Many renewals use few commands. That each has its own result is tested by the store's contract. */
 @Timeout(60)
+@Tag("long")
 class RenewalBatchesTest {
 
     private static final Duration LEASE = Duration.ofMinutes(2);

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * -Dholdfast.exploration.operations=5} sets the length; each operation more makes some 20 times as many sequences. Of two clients
  * that want the same, the second comes after the first.
  */
+@Tag("long")
 class StoresAgreeTest {
 
     private static final int LENGTH = Integer.getInteger("holdfast.exploration.operations", 0);

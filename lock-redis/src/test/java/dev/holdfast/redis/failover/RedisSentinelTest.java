@@ -10,11 +10,13 @@ import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.testing.RedisServer;
 import dev.holdfast.redis.testing.SentinelServers;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The primary is found through its Sentinels. Failovers are tested in {@link RedisFailoverTest}. */
 @Timeout(120)
+@Tag("long")
 class RedisSentinelTest {
 
     @Test

@@ -23,11 +23,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The meters of locks and their transport on a real server. */
 @Timeout(60)
+@Tag("long")
 class RedisMeteredTest {
 
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();

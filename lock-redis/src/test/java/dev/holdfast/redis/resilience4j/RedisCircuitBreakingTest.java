@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("slow")
 @Timeout(60)
+@Tag("long")
 class RedisCircuitBreakingTest {
 
     /** So long that only a command without any reply exceeds it, even on a busy machine. */

@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ToIntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules on a cluster, in virtual time. No assertion depends on which nodes the transport picks at random. */
+@Tag("long")
 class ClusterTransportTest {
 
     private final FakeCluster cluster = new FakeCluster();

@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A holder whose round trip to every node is above the command timeout. */
+@Tag("long")
 class SlowClusterTest {
 
     private final FakeCluster cluster = new FakeCluster();

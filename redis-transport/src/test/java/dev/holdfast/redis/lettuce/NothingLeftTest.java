@@ -18,11 +18,13 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A closed transport leaves no threads and no classes behind. */
 @Timeout(120)
+@Tag("long")
 public class NothingLeftTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(40);

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.redisson.Redisson;
@@ -38,6 +39,7 @@ import org.redisson.config.SingleServerConfig;
 
 /** A transport over the client of an application that also uses it for other things. */
 @Timeout(60)
+@Tag("long")
 class RedissonTransportTest {
 
     private static final Script COUNT = Script.load(ScriptRunner.class, "count.lua");

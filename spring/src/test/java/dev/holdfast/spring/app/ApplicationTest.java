@@ -49,6 +49,7 @@ import org.springframework.http.HttpHeaders;
  */
 @Tag("application")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class ApplicationTest {
 
     private static final RedisServer SERVER = RedisServer.shared();

@@ -31,6 +31,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
@@ -49,6 +50,7 @@ import org.springframework.util.ClassUtils;
 @ParameterizedClass(name = "{0}")
 @ValueSource(strings = {"servlet", "reactive"})
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // reading a stream has no timeout of its own
+@Tag("long")
 class IdempotentTest {
 
     private static final HttpClient CLIENT =

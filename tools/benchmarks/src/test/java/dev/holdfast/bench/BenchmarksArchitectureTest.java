@@ -7,10 +7,12 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 
+@ArchTag("long")
 @AnalyzeClasses(
         packages = "dev.holdfast.bench",
         importOptions = {ImportOption.DoNotIncludeTests.class, BenchmarksArchitectureTest.NotGenerated.class})

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.quartz.Job;
 import org.quartz.JobBuilder;
@@ -31,6 +32,7 @@ import org.quartz.impl.StdSchedulerFactory;
 import org.quartz.listeners.JobListenerSupport;
 
 /** The recipes while Redis is down, with work that fails, and with instances that start at different times. */
+@Tag("long")
 class JobOutagesTest {
 
     private final TestServer redis = TestServer.start();

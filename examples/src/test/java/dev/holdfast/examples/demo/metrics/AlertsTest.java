@@ -7,12 +7,14 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The alert rules before Prometheus runs them. Skipped in part where there is no promtool. */
+@Tag("long")
 final class AlertsTest {
 
     private static final Pattern NAME = Pattern.compile("- alert: (\\w+)");

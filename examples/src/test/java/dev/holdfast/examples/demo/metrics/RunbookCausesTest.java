@@ -41,6 +41,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Produces each cause that the runbook names on a real server, and lets promtool evaluate the alerts on the real meters.
  * Skipped where there is no promtool.
  */
+@Tag("long")
 final class RunbookCausesTest {
 
     private static final String UNREACHABLE = "alertname='HoldfastRedisUnreachable'";

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * promtool.
  */
 @Timeout(120)
+@Tag("long")
 final class ScrapeIntervalTest {
 
     /** Seconds: what can be told apart, when it happens, and how long is looked at. */

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Races for real: several JVMs, a real Redis, a real file, a real database. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 final class RealTrackTest {
 
     private static final Pressure SMALL = Pressure.of(3, 250);

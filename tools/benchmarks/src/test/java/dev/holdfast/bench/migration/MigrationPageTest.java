@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The calls in {@code docs/migration.md} are those of the classes beside this one, which compile and run. */
 @Timeout(60)
+@Tag("long")
 final class MigrationPageTest {
 
     private static final Path PAGE = Path.of("../../docs/migration.md");
