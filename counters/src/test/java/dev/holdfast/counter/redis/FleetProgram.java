@@ -70,7 +70,9 @@ final class FleetProgram {
     private static void rate(Counters client, long perSecond, long burst, long millis) throws IOException {
         RateLimiter limiter =
                 RateLimiter.on(client, "fleet", RateLimit.perSecond(perSecond).withBurst(burst));
-        limiter.tryAcquire();
+        // Cold JVMs on a busy machine send fewer requests than the rate admits.
+        RateLimiter warmUp = RateLimiter.on(client, "warm-up", RateLimit.perSecond(perSecond));
+        for (int i = 0; i < 10_000; i++) warmUp.tryAcquire();
         ready();
         long end = System.nanoTime() + millis * 1_000_000;
         long admitted = 0;
