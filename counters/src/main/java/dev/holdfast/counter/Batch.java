@@ -1,9 +1,11 @@
 package dev.holdfast.counter;
 
 import dev.holdfast.counter.spi.Answer;
+import dev.holdfast.counter.spi.CounterStore;
 import dev.holdfast.counter.spi.Operation;
 import dev.holdfast.counter.spi.Ticket;
 import dev.holdfast.lock.internal.CallbackExecutors;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,9 @@ final class Batch {
     /** Set once the request has its number in an exactly-once session. */
     @Nullable
     Ticket ticket;
+
+    /** The store of the last attempt, if a caller waits for copies. */
+    private @Nullable CounterStore durable;
 
     /** Whether an earlier attempt with this ticket may have taken effect; since {@link #unknownSince}. */
     boolean unknown;
@@ -135,6 +140,28 @@ final class Batch {
 
     boolean changes() {
         return first.operation.changes();
+    }
+
+    /** The store for the next attempt. Valid after {@link #detach()}. */
+    CounterStore store(CounterStore usual) {
+        Securing securing = securing();
+        if (securing == null) return usual;
+        durable = securing.store();
+        return durable;
+    }
+
+    /** Begins the wait for the copies of the last attempt, if a caller needs them. */
+    void secure() {
+        if (durable == null) return;
+        CompletionStage<Void> copied = securing().copied(durable);
+        for (Call<?> call = first; call != null; call = call.next) call.copied = copied;
+    }
+
+    /** All calls have the same options, but the flush of a buffered counter ignores their durability. */
+    private @Nullable Securing securing() {
+        if (first.options.durability().isEmpty()) return null;
+        for (Call<?> call = first; call != null; call = call.next) if (call.securing != null) return call.securing;
+        return null;
     }
 
     CounterOptions options() {

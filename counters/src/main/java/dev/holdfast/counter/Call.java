@@ -4,6 +4,7 @@ import dev.holdfast.counter.spi.Answer;
 import dev.holdfast.counter.spi.Operation;
 import dev.holdfast.lock.internal.Headroom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,14 @@ class Call<T> extends CompletableFuture<T> {
 
     /** False for a call that keeps its whole retry timeout in a long outage. */
     boolean mayFailFast = true;
+
+    /** Set for a change whose caller waits for copies. */
+    @Nullable
+    Securing securing;
+
+    /** That wait, which the calls of a batch share. Set before a result is delivered. */
+    @Nullable
+    CompletionStage<Void> copied;
 
     /** Position in the {@link Inbox}, from 1. */
     int depth;

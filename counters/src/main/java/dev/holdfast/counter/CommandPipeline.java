@@ -268,7 +268,8 @@ final class CommandPipeline {
 
     private CompletableFuture<Answer> send(Batch batch) {
         Duration expiry = batch.options().expiry;
-        return Futures.ask(() -> engine.store.apply(new Request(name, batch.operation(), expiry, batch.ticket)));
+        return Futures.ask(
+                () -> batch.store(engine.store).apply(new Request(name, batch.operation(), expiry, batch.ticket)));
     }
 
     /** Processes the answer to a batch. Returns whether the driver may continue at once; if not, a timer takes over. */
@@ -283,6 +284,7 @@ final class CommandPipeline {
         failures = 0;
         engine.retries.recordReply();
         if (answer instanceof Answer.UnknownSession) return sessionLost(batch);
+        if (answer instanceof Answer.Done || answer instanceof Answer.Within) batch.secure();
         settled = batch;
         if (answer instanceof Answer.Done done) batch.done(done);
         else if (answer instanceof Answer.Within within) within(batch, within);

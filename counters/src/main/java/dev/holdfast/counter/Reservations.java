@@ -4,7 +4,6 @@ import dev.holdfast.counter.access.StepsAccess;
 import dev.holdfast.counter.internal.Timed;
 import dev.holdfast.counter.internal.Undo;
 import dev.holdfast.counter.spi.Bounds;
-import dev.holdfast.counter.spi.ReservationStore;
 import dev.holdfast.counter.spi.ReservationStore.State;
 import dev.holdfast.counter.spi.ReservationStore.Verdict;
 import dev.holdfast.counter.spi.Steps;
@@ -51,16 +50,17 @@ final class Reservations {
     CompletionStage<Optional<Reservation>> reserve(long units, Duration lease) {
         ReservationId id = ReservationId.next(lease);
         DefaultReservation reservation = new DefaultReservation(this, id, units);
-        return secured(step(RetryLimit.NEW_CALL, () -> store().reserve(name, bounds, id.text(), units, lease, expiry))
-                .whenComplete((state, failure) -> {
-                    if (failure != null && Steps.cause(failure) instanceof OutcomeUnknownException)
-                        Undo.begin(steps.time(), lease, () -> settle(id.text(), false));
-                })
-                .thenApply(answer -> toOptional(reservation, answer)));
-    }
-
-    private <T> CompletionStage<T> secured(CompletionStage<T> change) {
-        return securing == null ? change : securing.after(change);
+        return Securing.change(
+                securing,
+                engine,
+                store -> step(
+                                RetryLimit.NEW_CALL,
+                                () -> store.get().reservations().reserve(name, bounds, id.text(), units, lease, expiry))
+                        .whenComplete((state, failure) -> {
+                            if (failure != null && Steps.cause(failure) instanceof OutcomeUnknownException)
+                                Undo.begin(steps.time(), lease, () -> settle(id.text(), false));
+                        })
+                        .thenApply(answer -> toOptional(reservation, answer)));
     }
 
     /** A reservation that another process may have made. */
@@ -77,14 +77,17 @@ final class Reservations {
     }
 
     CompletionStage<State> settle(String id, boolean commit) {
-        CompletionStage<State> settled = step(
-                        RetryLimit.NONE, () -> store().settle(name, id, commit, retention, expiry))
-                .thenApply(Timed::reply);
-        return commit ? secured(settled) : settled;
+        return Securing.change(
+                commit ? securing : null,
+                engine,
+                store -> step(
+                                RetryLimit.NONE,
+                                () -> store.get().reservations().settle(name, id, commit, retention, expiry))
+                        .thenApply(Timed::reply));
     }
 
     CompletionStage<Timed<State>> renew(String id, Duration lease) {
-        return step(RetryLimit.NONE, () -> store().renew(name, id, lease, expiry));
+        return step(RetryLimit.NONE, () -> engine.store.reservations().renew(name, id, lease, expiry));
     }
 
     /** How much is certainly left of a lease that was requested then. */
@@ -95,10 +98,6 @@ final class Reservations {
     /** Reports units that went back because their lease ended, also those of other clients. */
     void reportLapsed(long units) {
         if (units > 0) engine.listener.reservationLapsed(name, units);
-    }
-
-    private ReservationStore store() {
-        return engine.store.reservations();
     }
 
     private CompletionStage<Timed<State>> step(RetryLimit limit, Supplier<CompletionStage<State>> step) {

@@ -1,11 +1,16 @@
 package dev.holdfast.counter;
 
 import dev.holdfast.counter.access.StepsAccess;
+import dev.holdfast.counter.spi.CounterStore;
 import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.Durability;
 import dev.holdfast.lock.DurabilityException;
 import dev.holdfast.lock.spi.Copies;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Waits after a change of one counter until it has the copies that the handle's options require. */
@@ -19,12 +24,12 @@ record Securing(String name, Durability wanted, CounterEngine engine) {
         return new Securing(name, wanted, engine);
     }
 
-    /** Completes when all changes until now have their copies. They are made, so every failure is a {@link DurabilityException}. */
-    CompletionStage<Void> copied() {
+    /** Completes when the change through this {@link #store} has its copies. It is made, so every failure is a {@link DurabilityException}. */
+    CompletionStage<Void> copied(CounterStore store) {
         return StepsAccess.finishing(
                         engine.steps,
                         "counter \"" + name + '"',
-                        () -> engine.store.secure(name, wanted.copies(), wanted.timeout()))
+                        () -> store.secure(name, wanted.copies(), wanted.timeout()))
                 .exceptionally(failure -> {
                     DurabilityException unconfirmed = DurabilityException.ofChange(name, wanted, new Copies(0, false));
                     unconfirmed.addSuppressed(Steps.cause(failure));
@@ -35,8 +40,30 @@ record Securing(String name, Durability wanted, CounterEngine engine) {
                 });
     }
 
-    /** The result of a change, once it has its copies. */
-    <T> CompletionStage<T> after(CompletionStage<T> change) {
-        return change.thenCompose(result -> copied().thenApply(copies -> result));
+    /** The store for one attempt at a change, and for its wait. */
+    CounterStore store() {
+        return engine.store.forDurableChange(name, wanted.timeout()).orElse(engine.store);
+    }
+
+    /** The result of a pipeline's call, once it has its copies. */
+    static <T> CompletionStage<T> after(Call<T> call) {
+        return call.thenCompose(result -> Objects.requireNonNull(call.copied).thenApply(copies -> result));
+    }
+
+    /**
+     * The result of a change, once it has its copies.
+     *
+     * @param securing null if it needs none
+     * @param change takes a store from the supplier for each attempt
+     */
+    static <T> CompletionStage<T> change(
+            @Nullable Securing securing,
+            CounterEngine engine,
+            Function<Supplier<CounterStore>, CompletionStage<T>> change) {
+        if (securing == null) return change.apply(() -> engine.store);
+        AtomicReference<CounterStore> last = new AtomicReference<>();
+        return change.apply(() -> last.updateAndGet(earlier -> securing.store()))
+                .thenCompose(result ->
+                        securing.copied(Objects.requireNonNull(last.get())).thenApply(copies -> result));
     }
 }

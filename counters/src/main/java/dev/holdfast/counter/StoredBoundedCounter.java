@@ -114,19 +114,20 @@ final class StoredBoundedCounter implements BoundedCounter {
     }
 
     private BoundedAddition add(long delta, boolean saturating) {
-        BoundedAddition added = Futures.join(submit(addCall(true, delta, saturating)));
-        if (securing != null) engine.steps.await(securing.copied());
-        return added;
+        Call<BoundedAddition> call = submit(addCall(true, delta, saturating));
+        return Futures.join(securing == null ? call : Securing.after(call));
     }
 
     private CompletionStage<BoundedAddition> addAsync(long delta, boolean saturating) {
         Call<BoundedAddition> call = submit(addCall(false, delta, saturating));
-        return securing == null ? call : engine.steps.async(securing.after(call));
+        return securing == null ? call : engine.steps.async(Securing.after(call));
     }
 
     private Call<BoundedAddition> addCall(boolean blocking, long delta, boolean saturating) {
         Operation.Step step = new Operation.Step(delta, saturating);
-        return new BoundedCall(name, options, blocking, engine.time.nanos(), bounds, step);
+        BoundedCall call = new BoundedCall(name, options, blocking, engine.time.nanos(), bounds, step);
+        call.securing = securing;
+        return call;
     }
 
     private <T> Call<T> submit(Call<T> call) {

@@ -144,13 +144,17 @@ final class StoredCounter implements AtomicCounter {
     }
 
     private CompletionStage<Long> beginning(long value) {
-        CompletionStage<Long> begun = engine.steps
-                .repeatable("counter \"" + name + '"', () -> engine.store.initialize(name, value, options.expiry))
-                .thenApply(answer -> {
-                    if (answer instanceof Answer.NotANumber nan) throw new NotANumberException(name, nan.found());
-                    return ((Answer.Done) answer).value();
-                });
-        return securing == null ? begun : securing.after(begun);
+        return Securing.change(
+                securing,
+                engine,
+                store -> engine.steps
+                        .repeatable(
+                                "counter \"" + name + '"', () -> store.get().initialize(name, value, options.expiry))
+                        .thenApply(answer -> {
+                            if (answer instanceof Answer.NotANumber nan)
+                                throw new NotANumberException(name, nan.found());
+                            return ((Answer.Done) answer).value();
+                        }));
     }
 
     @Override
@@ -163,18 +167,18 @@ final class StoredCounter implements AtomicCounter {
     }
 
     private <T> T await(Operation operation, Function<Answer.Done, T> resultOf) {
-        T result = Futures.join(call(true, operation, resultOf));
-        if (securing != null && operation.changes()) engine.steps.await(securing.copied());
-        return result;
+        Call<T> call = call(true, operation, resultOf);
+        return Futures.join(call.securing == null ? call : Securing.after(call));
     }
 
     private <T> CompletionStage<T> submit(Operation operation, Function<Answer.Done, T> resultOf) {
         Call<T> call = call(false, operation, resultOf);
-        return securing != null && operation.changes() ? engine.steps.async(securing.after(call)) : call;
+        return call.securing == null ? call : engine.steps.async(Securing.after(call));
     }
 
     private <T> Call<T> call(boolean blocking, Operation operation, Function<Answer.Done, T> resultOf) {
         Call<T> call = new Call<>(options, blocking, engine.time.nanos(), operation, resultOf);
+        if (operation.changes()) call.securing = securing;
         engine.submit(name, call);
         return call;
     }

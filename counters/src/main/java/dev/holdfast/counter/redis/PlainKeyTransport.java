@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 final class PlainKeyTransport extends ForwardingTransport {
 
     private static final String COUNT = Keys.endOf("count");
+    private static final String MARKER = Keys.endOf(DurableChange.MARKER);
 
     PlainKeyTransport(RedisTransport delegate) {
         super(delegate);
@@ -44,10 +45,22 @@ final class PlainKeyTransport extends ForwardingTransport {
     private static List<String> plain(List<String> keys) {
         List<String> plain = new ArrayList<>(keys.size());
         for (String key : keys) {
+            String end = key.substring(key.lastIndexOf('}'));
+            if (end.startsWith(MARKER)) {
+                plain.add(key.substring(0, key.indexOf('{') + 1) + hashTag(Keys.nameOf(key)) + end);
+                continue;
+            }
             // Any other key of the name would be mapped to the counter too, and overwrite it.
             if (!key.endsWith(COUNT)) throw new UnsupportedOperationException("a plain counter has no key " + key);
             plain.add(Keys.nameOf(key));
         }
         return plain;
+    }
+
+    /** The part of a key that decides its cluster slot. */
+    private static String hashTag(String key) {
+        int open = key.indexOf('{');
+        int close = open < 0 ? -1 : key.indexOf('}', open);
+        return close > open + 1 ? key.substring(open + 1, close) : key;
     }
 }

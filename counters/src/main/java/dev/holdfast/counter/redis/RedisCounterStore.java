@@ -8,12 +8,14 @@ import dev.holdfast.counter.spi.Operation;
 import dev.holdfast.counter.spi.RateStore;
 import dev.holdfast.counter.spi.RegionStore;
 import dev.holdfast.counter.spi.Request;
+import dev.holdfast.counter.spi.RequestIds;
 import dev.holdfast.counter.spi.ReservationStore;
 import dev.holdfast.counter.spi.SequenceStore;
 import dev.holdfast.counter.spi.Ticket;
 import dev.holdfast.counter.spi.VersionStore;
 import dev.holdfast.counter.spi.WindowStore;
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Copies;
 import dev.holdfast.redis.Keys;
@@ -24,8 +26,10 @@ import dev.holdfast.redis.Waited;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Counter store in Redis, 6.2 or later: a counter's value is the plain integer at {@code holdfast:{NAME}:count}, which
@@ -45,9 +49,10 @@ public final class RedisCounterStore implements CounterStore {
     private final RedisRateStore rates = new RedisRateStore(this);
     private final RedisWindowStore windows = new RedisWindowStore(this);
     private final RedisIdStore ids = new RedisIdStore(this);
-    private final RedisReservationStore reservations = new RedisReservationStore(this);
+    private final RedisReservationStore reservations = new RedisReservationStore(this::run);
     private final RedisRegionStore regions = new RedisRegionStore(this);
     private final RedisCounterStore plain;
+    private final AtomicBoolean warned = new AtomicBoolean();
     private volatile boolean closed;
 
     private RedisCounterStore(RedisTransport transport) {
@@ -69,12 +74,16 @@ public final class RedisCounterStore implements CounterStore {
     @Override
     public CompletionStage<Answer> apply(Request request) {
         if (closed) return CompletableFuture.failedFuture(closedFailure());
-        Ticket ticket = request.ticket();
         // The most frequent request by far has a way of its own.
-        if (ticket == null
+        if (request.ticket() == null
                 && request.expiry().isZero()
                 && request.operation() instanceof Operation.Add add
                 && Verb.isSingle(add)) return additions.add(request.name(), add.delta());
+        return apply(runner::run, request);
+    }
+
+    static CompletionStage<Answer> apply(ScriptSender sender, Request request) {
+        Ticket ticket = request.ticket();
         Verb verb = Verb.of(request.operation());
         List<String> args = new ArrayList<>(6);
         args.add(millis(request.expiry()));
@@ -83,7 +92,7 @@ public final class RedisCounterStore implements CounterStore {
             args.add(Long.toString(ticket.number()));
             args.add(millis(ticket.retention()));
         }
-        return runner.run(ticket == null ? verb.plain() : verb.once(), keys(request, verb), args)
+        return sender.run(ticket == null ? verb.plain() : verb.once(), keys(request, verb), args)
                 .thenApply(Verb::answer);
     }
 
@@ -114,15 +123,37 @@ public final class RedisCounterStore implements CounterStore {
 
     @Override
     public CompletionStage<Answer> initialize(String name, long value, Duration expiry) {
-        return run(Verb.INITIALIZE, List.of(Keys.of(name, "count")), List.of(millis(expiry), Long.toString(value)))
+        return initialize(this::run, name, value, expiry);
+    }
+
+    static CompletionStage<Answer> initialize(ScriptSender sender, String name, long value, Duration expiry) {
+        return sender.run(
+                        Verb.INITIALIZE, List.of(Keys.of(name, "count")), List.of(millis(expiry), Long.toString(value)))
                 .thenApply(Verb::answer);
     }
 
     @Override
     public CompletionStage<Copies> secure(String name, Copies wanted, Duration timeout) {
+        return rewriteThenWait(Keys.of(name, "count"), wanted, timeout).thenApply(Waited::reached);
+    }
+
+    CompletionStage<Waited> rewriteThenWait(String key, Copies wanted, Duration timeout) {
         if (closed) return CompletableFuture.failedFuture(closedFailure());
-        return runner.runThenWait(Verb.SECURE, List.of(Keys.of(name, "count")), List.of(), wanted, timeout)
-                .thenApply(Waited::reached);
+        return runner.runThenWait(Verb.SECURE, List.of(key), List.of(), wanted, timeout);
+    }
+
+    @Override
+    public Optional<CounterStore> forDurableChange(String name, Duration timeout) {
+        return Optional.of(new DurableChange(this, Keys.of(name, DurableChange.MARKER + RequestIds.next()), timeout));
+    }
+
+    void warnOfUnmarkedChanges(BackendUnavailableException refusal) {
+        if (warned.compareAndSet(false, true))
+            AsyncLog.of(RedisCounterStore.class.getName())
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "a failover during the WAIT of a durable counter can lose a change unnoticed, because Redis refuses"
+                                    + " the keys holdfast:{*}:once:*: " + refusal.getMessage());
     }
 
     /** Waiting for disks needs {@code WAITAOF}. */

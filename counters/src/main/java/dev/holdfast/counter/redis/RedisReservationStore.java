@@ -23,9 +23,9 @@ final class RedisReservationStore implements ReservationStore {
             .allowOom()
             .asUpkeep();
 
-    private final RedisCounterStore store;
+    private final ScriptSender store;
 
-    RedisReservationStore(RedisCounterStore store) {
+    RedisReservationStore(ScriptSender store) {
         this.store = store;
     }
 

@@ -2,6 +2,7 @@ package dev.holdfast.counter.spi;
 
 import dev.holdfast.lock.spi.Copies;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -71,6 +72,19 @@ public interface CounterStore extends AutoCloseable {
     default CompletionStage<Copies> secure(String name, Copies wanted, Duration timeout) {
         return CompletableFuture.failedFuture(
                 new UnsupportedOperationException("this store has no copies to wait for"));
+    }
+
+    /**
+     * Returns a view for one change and its wait: one call of {@link #apply}, {@link #initialize} or an operation of {@link
+     * #reservations}, and then {@link #secure}. That wait reports no copies unless the server that confirms it has this very change,
+     * which a promoted replica may not. A wrapper should forward this method. No I/O.
+     *
+     * @param name the counter
+     * @param timeout that of the wait
+     * @return empty by default: the change and {@link #secure} are then called on this store
+     */
+    default Optional<CounterStore> forDurableChange(String name, Duration timeout) {
+        return Optional.empty();
     }
 
     /**

@@ -1,9 +1,10 @@
--- counter_secure.lua: writes a counter unchanged, so that WAIT covers it and all earlier writes.
+-- counter_secure.lua: writes a key unchanged, so that WAIT covers it and all earlier writes.
 --
--- KEYS[1]  value    see counter_value.lua
+-- KEYS[1]  value    a counter, or the marker of counter_mark.lua
 -- ARGV[1]  request  number to give back
 --
 -- returns  {written, request}
+--          {missing, request}  there is no such key
 --
 -- WAIT counts from the last write of its connection, so there has to be one. A missing value is written and deleted
 -- again: a key that stayed with a short TTL would take the next increments with it. May be repeated.
@@ -15,4 +16,4 @@ else
   redis.call('SET', KEYS[1], '0')
   redis.call('DEL', KEYS[1])
 end
-return {'written', ARGV[1]}
+return {value and 'written' or 'missing', ARGV[1]}

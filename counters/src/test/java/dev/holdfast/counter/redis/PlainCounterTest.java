@@ -99,10 +99,17 @@ class PlainCounterTest extends ThroughAProxy {
     @Test
     void waitingForReplicasLeavesNoKeyWhoseTtlWouldDeleteLaterIncrements() {
         Durability replica = Durability.replicas(1, Duration.ofMillis(1));
+        Counters client = namespaced();
         AtomicCounter counter =
-                namespaced().plainCounter("orders", CounterOptions.defaults().withDurability(replica));
+                client.plainCounter("orders", CounterOptions.defaults().withDurability(replica));
         try (Monitor monitor = new Monitor(server)) {
             assertThatThrownBy(counter::reset).isInstanceOf(DurabilityException.class);
+            // As for a wrapper that does not forward forDurableChange.
+            client.store()
+                    .plainKeys()
+                    .secure("orders", replica.copies(), replica.timeout())
+                    .toCompletableFuture()
+                    .join();
             List<String> onTheKey = monitor.commands().stream()
                     .filter(line -> line.contains("\"orders\""))
                     .toList();

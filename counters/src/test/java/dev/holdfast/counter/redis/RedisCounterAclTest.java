@@ -71,7 +71,13 @@ class RedisCounterAclTest {
                 String name = file.getFileName().toString();
                 // Some script files are shared beginnings of several scripts, and one needs the further right to wait.
                 boolean isPrelude = Files.readString(file).contains("-- returns  nothing; defines")
-                        || List.of("counter_begin.lua", "bounded_begin.lua", "rate_quick.lua", "counter_secure.lua")
+                        || List.of(
+                                        "counter_begin.lua",
+                                        "bounded_begin.lua",
+                                        "rate_quick.lua",
+                                        "counter_secure.lua",
+                                        "counter_mark.lua",
+                                        "counter_unmark.lua")
                                 .contains(name);
                 if (!isPrelude) assertThat(used).contains(name);
             }

@@ -1,0 +1,116 @@
+package dev.holdfast.counter.redis;
+
+import dev.holdfast.counter.spi.Answer;
+import dev.holdfast.counter.spi.CounterStore;
+import dev.holdfast.counter.spi.Request;
+import dev.holdfast.counter.spi.ReservationStore;
+import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.spi.Copies;
+import dev.holdfast.redis.Script;
+import dev.holdfast.redis.ServerTraits;
+import dev.holdfast.redis.internal.ErrorReply;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * One change and its wait for replicas. The change writes a marker key, and a {@code WAIT} counts only if its own connection has just
+ * rewritten that marker. So a promoted replica confirms the change only if it has it.
+ *
+ * <p>Sending the change itself on the connection of the {@code WAIT} would prove the same. But it would queue behind earlier waits
+ * there, and later calls on the counter would have to wait too, or overtake it.
+ */
+final class DurableChange implements CounterStore {
+
+    /** Below {@code once:}, which the documented ACL for counters allows. */
+    static final String MARKER = "once:wait-";
+
+    /** How long a marker outlasts its wait, for retries, if it is not deleted. */
+    private static final Duration GRACE = Duration.ofMinutes(5);
+
+    private static final Script MARK = Script.load(DurableChange.class, "counter_mark.lua");
+    private static final Script UNMARK =
+            Script.load(DurableChange.class, "counter_unmark.lua").allowOom().asUpkeep();
+    private static final ServerTraits WITHOUT_SHEBANG = new ServerTraits("6.2", false, false, false);
+    private static final ServerTraits WITH_SHEBANG = new ServerTraits("7.0", true, false, false);
+    private static final Map<Script, Script> MARKING = new ConcurrentHashMap<>();
+
+    private final RedisCounterStore store;
+    private final String marker;
+    private final Duration ttl;
+    private volatile boolean unmarked;
+
+    DurableChange(RedisCounterStore store, String marker, Duration timeout) {
+        this.store = store;
+        this.marker = marker;
+        this.ttl = timeout.multipliedBy(2).plus(GRACE);
+    }
+
+    @Override
+    public CompletionStage<Answer> apply(Request request) {
+        return RedisCounterStore.apply(this::run, request);
+    }
+
+    @Override
+    public CompletionStage<Answer> initialize(String name, long value, Duration expiry) {
+        return RedisCounterStore.initialize(this::run, name, value, expiry);
+    }
+
+    @Override
+    public ReservationStore reservations() {
+        return new RedisReservationStore(this::run);
+    }
+
+    @Override
+    public CompletionStage<Void> openSession(String name, String session, Duration retention) {
+        return store.openSession(name, session, retention);
+    }
+
+    @Override
+    public CompletionStage<Copies> secure(String name, Copies wanted, Duration timeout) {
+        if (unmarked) return store.secure(name, wanted, timeout);
+        return store.rewriteThenWait(marker, wanted, timeout).thenApply(waited -> {
+            var unused = Futures.ask(() -> store.run(UNMARK, List.of(marker), List.of()));
+            return waited.answer().get(0).equals("written") ? waited.reached() : new Copies(0, false);
+        });
+    }
+
+    @Override
+    public void close() {}
+
+    private CompletionStage<List<String>> run(Script script, List<String> keys, List<String> args) {
+        return store.run(
+                        MARKING.computeIfAbsent(script, DurableChange::marking),
+                        Stream.concat(keys.stream(), Stream.of(marker)).toList(),
+                        Stream.concat(Stream.of(RedisCounterStore.millis(ttl)), args.stream())
+                                .toList())
+                .exceptionallyCompose(failure -> {
+                    if (!(Futures.cause(failure) instanceof BackendUnavailableException refusal)
+                            || !refusesKeys(refusal)) return CompletableFuture.failedFuture(failure);
+                    unmarked = true;
+                    return store.run(script, keys, args).thenApply(reply -> {
+                        store.warnOfUnmarkedChanges(refusal);
+                        return reply;
+                    });
+                });
+    }
+
+    /** An ACL may allow only the counter's own key, and no other key shares the slot of a plain key with a stray brace. */
+    private static boolean refusesKeys(BackendUnavailableException refusal) {
+        return refusal.getCause() instanceof ErrorReply reply
+                && (reply.kind() == ErrorReply.Kind.NO_PERMISSION
+                        || reply.code().equals("CROSSSLOT"));
+    }
+
+    /** Keeps the script's name, which is a metric tag, and its flags. */
+    private static Script marking(Script script) {
+        Script marking = Script.of(script.toString(), MARK.text(WITHOUT_SHEBANG) + "\n" + script.text(WITHOUT_SHEBANG));
+        if (script.text(WITH_SHEBANG).equals(script.allowOom().text(WITH_SHEBANG))) marking = marking.allowOom();
+        return script.isUpkeep() ? marking.asUpkeep() : marking;
+    }
+}

@@ -1,0 +1,175 @@
+package dev.holdfast.counter.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.holdfast.counter.AtomicCounter;
+import dev.holdfast.counter.BoundedCounter;
+import dev.holdfast.counter.CounterOptions;
+import dev.holdfast.counter.Counters;
+import dev.holdfast.counter.Reservation;
+import dev.holdfast.lock.Durability;
+import dev.holdfast.lock.DurabilityException;
+import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.lock.spi.Copies;
+import dev.holdfast.redis.ForwardingTransport;
+import dev.holdfast.redis.RedisTransport;
+import dev.holdfast.redis.Script;
+import dev.holdfast.redis.Slots;
+import dev.holdfast.redis.Waited;
+import dev.holdfast.redis.testing.ClientLibrary;
+import dev.holdfast.redis.testing.RedisServer;
+import dev.holdfast.redis.testing.ReplicatedServers;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A wait for replicas confirms a change only on a server that has it, and delays no other call. */
+@Tag("long")
+@Timeout(120)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class DurableChangeTest {
+
+    private static final Duration GENEROUS = Duration.ofSeconds(60);
+    private static final CounterOptions DURABLE =
+            CounterOptions.defaults().withDurability(Durability.replicas(1, GENEROUS));
+
+    private final ReplicatedServers servers = ReplicatedServers.start(1);
+    private final RedisServer primary = servers.primary();
+
+    /** Sends changes and waits over different transports, as if a failover fell between the two. */
+    private static final class Split extends ForwardingTransport {
+
+        private final RedisTransport waits;
+        private final AtomicBoolean losesReply = new AtomicBoolean();
+
+        Split(RedisTransport changes, RedisTransport waits) {
+            super(changes);
+            this.waits = waits;
+        }
+
+        @Override
+        protected RedisTransport node(RedisTransport node) {
+            return node;
+        }
+
+        @Override
+        public CompletionStage<List<String>> evalsha(Script script, List<String> keys, List<String> args) {
+            assertThat(keys.stream().map(Slots::of).distinct())
+                    .as("cluster slots")
+                    .hasSize(1);
+            return super.eval(script, keys, args).thenApply(reply -> {
+                if (script.toString().equals("counter_add.lua") && losesReply.getAndSet(false))
+                    throw new OutcomeUnknownException("the reply was lost", null);
+                return reply;
+            });
+        }
+
+        @Override
+        public CompletionStage<Waited> evalThenWait(
+                Script script, List<String> keys, List<String> args, Copies wanted, Duration timeout) {
+            return waits.evalThenWait(script, keys, args, wanted, timeout);
+        }
+    }
+
+    @BeforeEach
+    void flush() {
+        primary.command("FLUSHALL");
+    }
+
+    @AfterAll
+    void stop() {
+        servers.close();
+    }
+
+    private static List<Runnable> changes(Counters client, Split transport) {
+        client.counter("stock").set(10);
+        Reservation reserved =
+                client.bounded("stock", 0, 10).reserve(1, GENEROUS).orElseThrow();
+        BoundedCounter stock = client.bounded("stock", 0, 10, DURABLE);
+        return List.of(
+                () -> client.counter("c", DURABLE).initialize(5),
+                client.counter("c", DURABLE)::increment,
+                () -> {
+                    transport.losesReply.set(true);
+                    assertThat(client.counter("c", DURABLE.withExactlyOnce(true))
+                                    .increment())
+                            .isEqualTo(7);
+                },
+                client.counter("c", DURABLE)::reset,
+                client.plainCounter("100%", DURABLE)::increment,
+                client.plainCounter("views:{home}", DURABLE)::increment,
+                () -> stock.tryAdd(-1),
+                () -> stock.reserve(1, GENEROUS),
+                stock.reservation(reserved.id())::commit);
+    }
+
+    @ParameterizedTest
+    @EnumSource(ClientLibrary.class)
+    void aPrimaryThatNeverHadAChangeDoesNotConfirmIt(ClientLibrary library) {
+        try (RedisServer old = RedisServer.start();
+                RedisTransport promoted = library.connect(primary.uri());
+                Split transport = new Split(library.connect(old.uri()), promoted);
+                Counters client = Counters.on(RedisCounterStore.over(transport))) {
+            for (Runnable change : changes(client, transport))
+                assertThatThrownBy(change::run).isInstanceOf(DurabilityException.class);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(ClientLibrary.class)
+    void aPrimaryThatHasAChangeConfirmsItOnAnyConnection(ClientLibrary library) {
+        try (RedisTransport reconnected = library.connect(primary.uri());
+                Split transport = new Split(library.connect(primary.uri()), reconnected);
+                Counters client = Counters.on(RedisCounterStore.over(transport))) {
+            changes(client, transport).forEach(Runnable::run);
+            assertThat(servers.replica(0).command("GET", "holdfast:{stock}:count"))
+                    .isEqualTo("7");
+            // Only the marker of the lost reply is left to its TTL.
+            await().atMost(GENEROUS)
+                    .until(() -> primary.command("EVAL", "return #redis.call('KEYS', '*:wait-*')", "0")
+                            .equals("1"));
+        }
+    }
+
+    @Test
+    void laterCallsKeepTheirOrderAndDoNotQueueBehindAWait() {
+        try (RedisTransport transport = ClientLibrary.chosen().connect(primary.uri());
+                Counters client = Counters.on(RedisCounterStore.over(transport))) {
+            AtomicCounter durable = client.counter("c", DURABLE);
+            servers.replica(0).freeze();
+            var first = durable.incrementAsync();
+            var second = durable.incrementAsync();
+            try {
+                assertThat(durable.get()).isEqualTo(2);
+                assertThat(client.counter("c").increment()).isEqualTo(3);
+                assertThat(first).isNotDone();
+            } finally {
+                servers.replica(0).thaw();
+            }
+            assertThat(first).succeedsWithin(GENEROUS).isEqualTo(1L);
+            assertThat(second).succeedsWithin(GENEROUS).isEqualTo(2L);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(ClientLibrary.class)
+    void aUserWhoMayWriteOnlyTheCounterStillWaitsForReplicas(ClientLibrary library) {
+        primary.command("ACL", "SETUSER", "narrow", "on", ">secret", "~views", "&*", "+@all");
+        try (RedisTransport transport = library.connect(primary.uri("narrow", "secret"));
+                Counters client = Counters.on(RedisCounterStore.over(transport))) {
+            assertThat(client.plainCounter("views", DURABLE).increment()).isOne();
+            assertThat(servers.replica(0).command("GET", "views")).isEqualTo("1");
+        }
+    }
+}
