@@ -324,7 +324,9 @@ final class AcquireAttempt {
         // A step that is repeated after an error may have sent the request twice.
         if (question != inFlight) return;
         // A yield may consist of several commands.
-        mayBeExecuted |= failure == null || yieldingLease != null || !Failures.isUnexecuted(Futures.cause(failure));
+        mayBeExecuted |= failure == null
+                || yieldingLease != null
+                || !(Futures.cause(failure) instanceof BackendUnavailableException);
         inFlight = null;
         if (reply == null || reply instanceof Reply.Granted) mayHold = true;
         if (reply != null) {

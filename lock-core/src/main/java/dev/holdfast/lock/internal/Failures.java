@@ -4,7 +4,6 @@ import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.HoldfastException;
 import dev.holdfast.lock.OutcomeUnknownException;
 import java.time.Duration;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** What the failure of a request means, and what a caller that blocks gets. */
@@ -14,28 +13,7 @@ public final class Failures {
     public static final String NOT_RETRIED =
             "not retried, because calls have been failing for over " + Durations.text(Retries.DEFAULT_PATIENCE);
 
-    private static final class PartlyExecuted extends Exception {
-
-        private static final long serialVersionUID = 1L;
-
-        PartlyExecuted() {
-            super("a minority of the servers may have executed the request", null, false, false);
-        }
-    }
-
     private Failures() {}
-
-    /** Marks the failure of a quorum whose members may keep a vote or a queue position. */
-    public static BackendUnavailableException partlyExecuted(BackendUnavailableException failure) {
-        failure.addSuppressed(new PartlyExecuted());
-        return failure;
-    }
-
-    /** Whether no server has executed the request, so that there is nothing to undo. */
-    public static boolean isUnexecuted(Throwable cause) {
-        return cause instanceof BackendUnavailableException
-                && Arrays.stream(cause.getSuppressed()).noneMatch(PartlyExecuted.class::isInstance);
-    }
 
     /** The failure of a request that certainly had no effect, and why it is no longer retried. */
     public static BackendUnavailableException notDone(String what, String why, Throwable cause) {

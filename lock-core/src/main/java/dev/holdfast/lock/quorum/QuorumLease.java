@@ -1,5 +1,6 @@
 package dev.holdfast.lock.quorum;
 
+import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.quorum.VoteCounter.Result;
@@ -232,17 +233,19 @@ final class QuorumLease {
     /** Releases all votes of the round; the place in the queue is kept. */
     private CompletionStage<Reply> roundFailed(VoteRound round, VoteCounter counter) {
         boolean hasMajority = quorum.roster.hasMajority();
+        boolean isBusy =
+                hasMajority && underMutex(releases -> round.coordinatorBusy != null) || counter.hasMajorityAnswered();
+        Throwable failure = isBusy ? null : counter.failure();
         Duration pause = underMutex(releases -> {
-            if (!hasMajority) clearQueuePlace();
+            // The caller does not undo a request that is reported as not executed.
+            if (!hasMajority || failure instanceof BackendUnavailableException) clearQueuePlace();
             releaseAll(releases);
             mustWait = queuePlace != null && round.coordinatorBusy != null;
             return mustWait ? Duration.ZERO : quorum.retryPause(owner, failedRounds++);
         });
-        boolean isBusy =
-                hasMajority && underMutex(releases -> round.coordinatorBusy != null) || counter.hasMajorityAnswered();
-        return isBusy
+        return failure == null
                 ? CompletableFuture.completedFuture(new Reply.Busy(underMutex(releases -> round.lastGrant()), pause))
-                : CompletableFuture.failedFuture(counter.failure());
+                : CompletableFuture.failedFuture(failure);
     }
 
     private interface Answer {

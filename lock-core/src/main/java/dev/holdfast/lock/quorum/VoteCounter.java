@@ -3,7 +3,6 @@ package dev.holdfast.lock.quorum;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.HoldfastException;
 import dev.holdfast.lock.OutcomeUnknownException;
-import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.ReplyTimeout;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.TimeSource;
@@ -92,10 +91,9 @@ final class VoteCounter {
             String message = "only " + (yes + no) + " of " + size + " members of the quorum can vote: "
                     + String.join("; ", failures);
             if (!outcomeIsKnown) return new OutcomeUnknownException(message, null);
-            BackendUnavailableException refusal = isTransient
+            return isTransient
                     ? BackendUnavailableException.transientFailure(message, null)
                     : BackendUnavailableException.permanentFailure(message, null);
-            return yes + no + pending.size() > 0 ? Failures.partlyExecuted(refusal) : refusal;
         } finally {
             mutex.unlock();
         }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A quorum reports "not executed" although a minority of its members has voted. */
 class PartialVotesTest {
 
-    /** One of the three is the coordinator, whose vote outlasts a failed round. */
+    /** One of the three is the coordinator, whose vote is also a queue position. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
     void theVoteOfAMinorityIsUndone(int voter) {
