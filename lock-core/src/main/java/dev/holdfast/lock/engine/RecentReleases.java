@@ -8,7 +8,7 @@ import java.util.Deque;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The latest releases, which are repeated once after a reconnect. A primary that is being replaced acknowledges releases
+ * The latest releases, which are repeated after each reconnect. A primary that is being replaced acknowledges releases
  * that its successor never sees, and the name would stay taken for a whole lease. A repetition is harmless, because an owner
  * id is never used again. Thread-safe.
  */
@@ -34,20 +34,30 @@ final class RecentReleases {
     /** The store has acknowledged the release of this lease. */
     void add(String name, StoreLease released, long keptUntil) {
         long now = client.time.nanos();
+        remember(new Release(name, released.owner, released.options.duration(), keptUntil, now), now);
+    }
+
+    private void remember(Release release, long now) {
         mutex.lock();
         try {
-            if (client.isClosed()) return;
+            if (client.isClosed() || now - release.at >= MEMORY) return;
             if (releases.isEmpty()) client.timers.set(expiry, now + MEMORY, 0);
             if (releases.size() == CAPACITY) releases.remove();
-            releases.add(new Release(name, released.owner, released.options.duration(), keptUntil, now));
+            releases.add(release);
         } finally {
             mutex.unlock();
         }
     }
 
+    /**
+     * The reconnect may have led to the old primary again, so each release is remembered anew. That happens only when its repetition
+     * has ended, so that a series of reconnects does not multiply the queue.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // a repetition never fails
     void repeat() {
         for (Release each : takeAll())
-            RetryingRelease.leaveLater(client, each.name, each.owner, each.lease, each.keptUntil);
+            RetryingRelease.leaveLater(client, each.name, each.owner, each.lease, each.keptUntil)
+                    .thenRun(() -> remember(each, client.time.nanos()));
     }
 
     /** Forgets all releases, and returns them. */
@@ -67,7 +77,7 @@ final class RecentReleases {
         long now = client.time.nanos();
         mutex.lock();
         try {
-            while (!releases.isEmpty() && now - releases.element().at >= MEMORY) releases.remove();
+            releases.removeIf(each -> now - each.at >= MEMORY);
             if (!releases.isEmpty()) client.timers.set(expiry, now + MEMORY, 0);
         } finally {
             mutex.unlock();

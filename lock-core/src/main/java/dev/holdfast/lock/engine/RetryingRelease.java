@@ -97,8 +97,12 @@ final class RetryingRelease {
         leaveLater(client, name, over.owner, StoreLease.longest(over.options), over.keptUntil());
     }
 
-    static void leaveLater(LockClient client, String name, OwnerId owner, Duration lease, long keptUntil) {
-        client.releases.add(new RetryingRelease(client, name, owner, lease, null, keptUntil, 0, client.time.nanos()));
+    static CompletableFuture<?> leaveLater(
+            LockClient client, String name, OwnerId owner, Duration lease, long keptUntil) {
+        RetryingRelease release =
+                new RetryingRelease(client, name, owner, lease, null, keptUntil, 0, client.time.nanos());
+        client.releases.add(release);
+        return release.outcome;
     }
 
     /**

@@ -21,7 +21,7 @@ class FreeNameTest extends Scripted {
     private static final LeaseOptions HOUR = MANUAL.withDuration(Duration.ofHours(1));
 
     @Test
-    void aReleaseIsRepeatedOnceAfterAReconnect() {
+    void aReleaseIsRepeatedAfterEachReconnectWhileItIsRecent() {
         held(AUTOMATIC, 5).releaseAsync();
         Question acknowledged = store.next("leave");
         acknowledged.is(true);
@@ -31,6 +31,20 @@ class FreeNameTest extends Scripted {
         assertThat(repeated.owner()).isEqualTo(acknowledged.owner());
         repeated.is(true);
         store.client().reconnected();
+        Question atTheNewPrimary = store.next("leave");
+        assertThat(atTheNewPrimary.owner()).isEqualTo(acknowledged.owner());
+        after(Duration.ofSeconds(3));
+        atTheNewPrimary.is(true);
+        store.client().reconnected();
+        store.nothing();
+    }
+
+    @Test
+    void aSeriesOfReconnectsDoesNotMultiplyTheRepetitions() {
+        held(AUTOMATIC, 5).releaseAsync();
+        store.next("leave").is(true);
+        for (int i = 0; i < 5; i++) store.client().reconnected();
+        store.next("leave").is(true);
         store.nothing();
     }
 
