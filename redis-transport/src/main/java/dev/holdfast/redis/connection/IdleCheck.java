@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * Validates a connection on use, as connection pools do: the first commands after an idle period wait for a {@code PING}. If the
  * connection has died meanwhile, they fail as not sent, which any caller may retry. Thread-safe.
  *
- * <p>A late {@code PING} fails nothing before the command timeout, since the server or this JVM may only be slow. After it, {@link
- * SilenceWatch} decides whether the connection is dead. A probe or a topology query before that would add to any overload.
+ * <p>A late {@code PING} fails nothing before the command timeout, since the server or this JVM may only be slow. Only {@link
+ * SilenceWatch} decides whether the connection is dead. An earlier probe or topology query would add to any overload.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the callbacks handle both outcomes
 public final class IdleCheck {

@@ -101,6 +101,7 @@ public final class PendingCommands {
             List<String> parts, @Nullable String ping, boolean untimed, Consumer<RuntimeException> onFailure) {
         String last = ping != null ? ping : parts.get(parts.size() - 1);
         Command command = new Command(ping, RequestTags.isTag(last) ? last : null, untimed, onFailure);
+        silence.sending(parts);
         pending.add(command);
         if (!timerRunning.get() && timerRunning.compareAndSet(false, true)) scheduleTimer();
         return command;
@@ -137,7 +138,7 @@ public final class PendingCommands {
     }
 
     private long interval() {
-        return timeout.toNanos() / 8;
+        return Math.min(timeout.toNanos(), CommandTimeout.DEFAULT.toNanos()) / 8;
     }
 
     private void scheduleTimer() {
@@ -160,9 +161,9 @@ public final class PendingCommands {
         boolean untimedOverdue = false;
         for (Command command : pending) {
             long waited = command.elapsedNanos();
+            longestWait = Math.max(longestWait, waited);
             if (waited < timeout.toNanos()) break;
             overdue++;
-            longestWait = Math.max(longestWait, waited);
             untimedOverdue |= command.untimed;
             command.expire();
         }
@@ -252,7 +253,7 @@ public final class PendingCommands {
          * @return whether it was the last
          */
         public boolean received(List<String> parts, @Nullable String error) {
-            silence.ended();
+            silence.replied();
             Reply first = own;
             if (ping == null) {
                 settle(parts, error);

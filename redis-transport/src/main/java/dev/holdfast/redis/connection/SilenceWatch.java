@@ -5,6 +5,7 @@ import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -13,10 +14,19 @@ import java.util.function.Function;
  *
  * <p>So a second connection sends a {@code PING}. If its reply overtakes those of the silent connection, the silent one is dropped.
  * It is also dropped after ten command timeouts of silence: by default 30 s, a whole lease.
+ *
+ * <p>A long command timeout must not delay this until leases expire, so an early probe starts after 3 s. Callers are still waiting
+ * then and their commands are still accepted, so the early probe takes more care not to overtake a live connection.
  */
 final class SilenceWatch {
 
     private static final int MAX_TIMEOUTS = 10;
+
+    /** Unlike a {@code PING}, a script waits for the end of a {@code CLIENT PAUSE WRITE}, as the silent connection does. */
+    private static final List<String> EARLY_PROBE = List.of("EVAL", "return 1", "0");
+
+    /** After a stall the server replies on all connections at once, in any order. */
+    private static final long EARLY_PROBE_LEAD = Duration.ofMillis(250).toNanos();
 
     private final TimeSource time;
     private final Duration timeout;
@@ -28,6 +38,12 @@ final class SilenceWatch {
 
     /** The time of the last check that found {@link #heard} set. */
     private volatile long heardAt;
+
+    /** Whether any reply has arrived. Never true while a probe waits on its own connection, which so starts no further probe. */
+    private volatile boolean established;
+
+    /** For how many nanoseconds the server may block this connection on request. */
+    private volatile long blocksFor;
 
     private volatile boolean silent;
     private volatile boolean probing;
@@ -46,6 +62,17 @@ final class SilenceWatch {
         this.nextProbe = heardAt;
     }
 
+    void sending(List<String> command) {
+        // WAIT and WAITAOF end with their timeout.
+        if (command.get(0).startsWith("WAIT"))
+            blocksFor = TimeUnit.MILLISECONDS.toNanos(Long.parseLong(command.get(command.size() - 1)));
+    }
+
+    void replied() {
+        if (!established) established = true;
+        ended();
+    }
+
     /** Ends the silence: a reply has arrived, the connection broke, or no reply is expected any more. */
     void ended() {
         if (!heard) heard = true;
@@ -58,7 +85,7 @@ final class SilenceWatch {
     /**
      * Runs on the timer's thread, several times per command timeout while commands are in flight.
      *
-     * @param longestWait the age of the oldest overdue command in nanoseconds; 0 if there is none
+     * @param longestWait the age of the oldest command in nanoseconds; 0 if there is none
      * @param suspicious whether the overdue commands justify a probe
      */
     void check(long longestWait, boolean suspicious) {
@@ -75,19 +102,41 @@ final class SilenceWatch {
         } else if (silent && !probing && now - nextProbe >= 0) {
             nextProbe = now + timeout.toNanos() / 2;
             probe();
+        } else if (needsEarlyProbe(silence) && !probing && now - nextProbe >= 0) {
+            nextProbe = now + CommandTimeout.DEFAULT.toNanos() / 2;
+            probeEarly();
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
+    private boolean needsEarlyProbe(long silence) {
+        return established && silence < timeout.toNanos() && silence - blocksFor >= CommandTimeout.DEFAULT.toNanos();
+    }
+
     private void probe() {
-        probing = true;
         long silentSince = heardAt;
-        Futures.ask(() -> openAnother.apply(timeout.multipliedBy(MAX_TIMEOUTS)))
-                .thenCompose(other -> other.command(List.of("PING")).whenComplete((reply, failure) -> other.close()))
+        send(List.of("PING"), timeout.multipliedBy(MAX_TIMEOUTS), () -> {
+            if (isSilent() && heardAt == silentSince) dropConnection.run();
+        });
+    }
+
+    private void probeEarly() {
+        long silentSince = heardAt;
+        send(
+                EARLY_PROBE,
+                Duration.ZERO,
+                () -> time.schedule(EARLY_PROBE_LEAD, () -> {
+                    if (heardAt == silentSince && !heard) dropConnection.run();
+                }));
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
+    private void send(List<String> probe, Duration extraTimeout, Runnable onReply) {
+        probing = true;
+        Futures.ask(() -> openAnother.apply(extraTimeout))
+                .thenCompose(other -> other.command(probe).whenComplete((reply, failure) -> other.close()))
                 .whenComplete((reply, failure) -> {
                     probing = false;
-                    boolean replied = failure == null || ServerProbe.isRefusal(failure);
-                    if (replied && isSilent() && heardAt == silentSince) dropConnection.run();
+                    if (failure == null || ServerProbe.isRefusal(failure)) onReply.run();
                 });
     }
 }

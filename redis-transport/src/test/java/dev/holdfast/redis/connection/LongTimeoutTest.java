@@ -1,0 +1,109 @@
+package dev.holdfast.redis.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.holdfast.lock.testing.VirtualTime;
+import dev.holdfast.redis.ServerErrors;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A silent connection with a command timeout of 30 s, in virtual time. */
+class LongTimeoutTest {
+
+    private static final List<String> CALL = List.of("INCRBY", "key", "1");
+
+    private final VirtualTime time = new VirtualTime();
+    private final List<Connection> probes = new ArrayList<>();
+    private final Connection connection = new Connection();
+
+    @BeforeEach
+    void establish() {
+        CompletionStage<?> first = connection.command(CALL);
+        connection.reply();
+        assertThat(first).isCompleted();
+    }
+
+    @Test
+    void aDeadConnectionIsProbedAfterThreeSecondsAndDropped() {
+        CompletionStage<?> call = connection.command(CALL);
+        time.advance(Duration.ofMillis(2900));
+        assertThat(probes).isEmpty();
+        time.advance(Duration.ofMillis(500));
+        probes.get(0).reply();
+        time.advance(Duration.ofMillis(300));
+        assertThat(connection.dropped).isTrue();
+        assertThat(call).isCompletedExceptionally();
+    }
+
+    @Test
+    void callsBegunDuringAStallSucceedThoughTheProbeIsAnsweredFirst() {
+        List<CompletionStage<?>> calls = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            calls.add(connection.command(CALL));
+            time.advance(Duration.ofSeconds(1));
+            assertThat(connection.isUp()).isTrue();
+        }
+        assertThat(probes).hasSize(1);
+        probes.get(0).reply();
+        time.advance(Duration.ofMillis(50));
+        connection.reply();
+        time.advance(Duration.ofSeconds(1));
+        assertThat(calls).allSatisfy(call -> assertThat(call).isCompleted());
+        assertThat(connection.dropped).isFalse();
+    }
+
+    @Test
+    void aWaitForReplicasIsNoSilence() {
+        var unused = connection.command(List.of("WAIT", "1", "10000"));
+        time.advance(Duration.ofSeconds(12));
+        assertThat(probes).isEmpty();
+        time.advance(Duration.ofSeconds(2));
+        assertThat(probes).hasSize(1);
+    }
+
+    private final class Connection implements CommandConnection {
+
+        private final PendingCommands pending = new PendingCommands(
+                time, Duration.ofSeconds(30), ServerErrors::classify, thread -> false, this::drop, this::openAnother);
+        private final List<PendingCommands.Command> sent = new ArrayList<>();
+        private boolean dropped;
+
+        void reply() {
+            sent.forEach(command -> command.received(List.of("1"), null));
+            sent.clear();
+        }
+
+        @Override
+        public CompletionStage<List<String>> command(List<String> parts) {
+            PendingCommands.Command command = pending.begin(parts, null, false, failure -> {});
+            command.markSent();
+            sent.add(command);
+            return command.outcome();
+        }
+
+        @Override
+        public CompletionStage<CommandConnection> openAnother(Duration extraTimeout) {
+            Connection probe = new Connection();
+            probes.add(probe);
+            return CompletableFuture.completedFuture(probe);
+        }
+
+        @Override
+        public boolean isUp() {
+            return !pending.isSilent();
+        }
+
+        @Override
+        public void drop() {
+            dropped = true;
+        }
+
+        @Override
+        public void close() {}
+    }
+}
