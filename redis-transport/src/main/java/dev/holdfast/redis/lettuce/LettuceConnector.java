@@ -59,6 +59,7 @@ record LettuceConnector(RedisClient client, RedisURI template, Duration connectT
         return RedisURI.builder(template)
                 .withHost(address.host())
                 .withPort(address.port())
+                .withTimeout(connectTimeout)
                 .build();
     }
 }

@@ -23,6 +23,7 @@ import dev.holdfast.redis.connection.Subscriptions;
 import dev.holdfast.redis.failover.DeferredTransport;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCommandExecutionException;
+import io.lettuce.core.RedisCommandTimeoutException;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.cluster.RedisClusterClient;
@@ -113,7 +114,7 @@ public final class LettuceTransport extends ForwardingTransport {
      * <p>The timeout of the client's URI applies to commands if it was set, and is from 10 ms to 1 min; else it is 3 s.
      * The transport uses the client's threads, its options for connecting, its tracing and its command listeners. It does not use
      * the client's {@code TimeoutOptions}, request queue size or reconnect settings: its connections reconnect with a backoff of
-     * at most 1 s. The client and its own connections are not changed.
+     * at most 1 s, and give up a handshake after 10 s. The client and its own connections are not changed.
      *
      * <p>If the client's URI names Sentinels, the transport asks them itself, as with {@link #builder}.
      *
@@ -148,7 +149,22 @@ public final class LettuceTransport extends ForwardingTransport {
         String target = uri == null ? "the client's server" : RedisUris.describe(uri);
         ConnectAttempt attempt = ConnectAttempt.now(target, Builder.CONNECT_TIMEOUT, LettuceTransport::serverError);
         if (uri == null) return new LettuceTransport(connect(attempt, client, null, commandTimeout), () -> {});
-        return over(new DerivedClient(client, uri), derived -> connect(attempt, derived, uri, commandTimeout));
+        Duration timeout = timeout(commandTimeout, uri.getTimeout());
+        RedisURI ours = RedisUris.withHandshakeTimeout(uri, attempt.timeout());
+        return over(new DerivedClient(client, ours), derived -> {
+            try {
+                return connect(attempt, derived, ours, timeout);
+            } catch (BackendUnavailableException e) {
+                // Unlike the attempt, Lettuce's handshake timer counts the time in which a starting JVM loads classes.
+                if (!isHandshakeTimeout(e) || attempt.remaining() <= 0) throw e;
+                return connect(attempt, derived, ours, timeout);
+            }
+        });
+    }
+
+    private static boolean isHandshakeTimeout(@Nullable Throwable failure) {
+        return failure != null
+                && (failure instanceof RedisCommandTimeoutException || isHandshakeTimeout(failure.getCause()));
     }
 
     private static LettuceTransport over(DerivedClient derived, Function<RedisClient, RedisTransport> connect) {
@@ -442,10 +458,7 @@ public final class LettuceTransport extends ForwardingTransport {
          */
         public LettuceTransport connect() {
             EventLoop.mustNotBlock("connecting");
-            // Lettuce's builder would drop the Sentinels from a copy.
-            RedisURI target = SentinelConnector.namesSentinels(uri)
-                    ? uri
-                    : RedisURI.builder(uri).withTimeout(connectTimeout).build();
+            RedisURI target = RedisUris.withHandshakeTimeout(uri, connectTimeout);
             if (!certificates.isEmpty() && !target.isSsl())
                 throw new IllegalArgumentException("uri must begin with rediss: for certificates to be of use");
             if (RedisUris.exposesPassword(target))

@@ -3,6 +3,7 @@ package dev.holdfast.redis.lettuce;
 import dev.holdfast.redis.connection.ServerUri;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.SslVerifyMode;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -55,6 +56,16 @@ final class RedisUris {
     private static void logIn(RedisURI uri, ServerUri.Login login) {
         String password = login.password();
         UriCredentials.set(uri, login.user(), password == null ? null : password.toCharArray());
+    }
+
+    /**
+     * Returns a copy with another timeout, which Lettuce applies to the handshake of each reconnect. A URI of Sentinels is returned as
+     * it is: a copy would lack them, and {@link LettuceConnector} sets the timeout for each server.
+     */
+    static RedisURI withHandshakeTimeout(RedisURI uri, Duration timeout) {
+        return SentinelConnector.namesSentinels(uri)
+                ? uri
+                : RedisURI.builder(uri).withTimeout(timeout).build();
     }
 
     /** Host and port, for messages. */

@@ -34,27 +34,23 @@ final class SentinelConnector {
                 .toList();
         return PrimaryTransport.connect(
                 new Sentinels(uri.getSentinelMasterId(), () -> sentinels, TimeSource.system()),
-                new LettuceConnector(
-                        client, primaryTemplate(uri, attempt.timeout()), attempt.timeout(), commandTimeout),
+                new LettuceConnector(client, primaryTemplate(uri), attempt.timeout(), commandTimeout),
                 attempt);
     }
 
     private static Supplier<CompletionStage<CommandConnection>> sentinel(
             RedisClient client, RedisURI sentinel, Duration connectTimeout, Duration commandTimeout) {
-        RedisURI withTimeout =
-                RedisURI.builder(sentinel).withTimeout(connectTimeout).build();
-        LettuceConnector connector = new LettuceConnector(client, withTimeout, connectTimeout, commandTimeout);
+        LettuceConnector connector = new LettuceConnector(client, sentinel, connectTimeout, commandTimeout);
         return () -> connector.connect(new Address(sentinel.getHost(), sentinel.getPort()));
     }
 
     /** The URI without its Sentinels, as a template for the servers that they name. */
-    private static RedisURI primaryTemplate(RedisURI uri, Duration connectTimeout) {
+    private static RedisURI primaryTemplate(RedisURI uri) {
         RedisURI template = RedisURI.builder()
                 .withHost("named-by-sentinels")
                 .withSsl(uri)
                 .withAuthentication(uri)
                 .withDatabase(uri.getDatabase())
-                .withTimeout(connectTimeout)
                 .build();
         // An application's client may have none.
         if (uri.getClientName() != null) template.setClientName(uri.getClientName());

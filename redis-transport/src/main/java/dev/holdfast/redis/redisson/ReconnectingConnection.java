@@ -2,12 +2,15 @@ package dev.holdfast.redis.redisson;
 
 import dev.holdfast.lock.internal.Backoff;
 import dev.holdfast.lock.internal.Blocking;
+import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.connection.ConnectAttempt;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -104,13 +107,17 @@ final class ReconnectingConnection<C extends RedisConnection> {
     private void reopen() {
         if (closed) return;
         failures.incrementAndGet();
-        try {
-            connect.apply(server.client()).whenComplete((connection, failure) -> {
-                if (failure == null) use(connection);
-                else scheduleReopen();
-            });
-        } catch (RuntimeException e) {
-            scheduleReopen();
-        }
+        AtomicBoolean settled = new AtomicBoolean();
+        Runnable retry = () -> {
+            if (settled.compareAndSet(false, true)) scheduleReopen();
+        };
+        // At a hung server, Redisson's handshake waits for the application's timeouts, which may outlast a lease.
+        Subscription timer = TimeSource.system().schedule(RedissonTransport.CONNECT_TIMEOUT.toNanos(), retry);
+        Futures.ask(() -> connect.apply(server.client())).whenComplete((connection, failure) -> {
+            timer.close();
+            if (failure != null) retry.run();
+            else if (settled.compareAndSet(false, true)) use(connection);
+            else connection.closeAsync();
+        });
     }
 }

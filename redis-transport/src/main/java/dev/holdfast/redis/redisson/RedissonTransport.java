@@ -35,7 +35,7 @@ import org.redisson.api.RedissonClient;
  *
  * <p><b>Failures.</b> No command is written twice. A command that is in flight when the connection breaks fails at
  * once with an unknown outcome. Commands issued while there is no connection fail at once. The connection is reopened
- * automatically, within the client's connect timeout. A connection without replies is replaced as soon as a new one
+ * automatically, by attempts of 10 s at most. A connection without replies is replaced as soon as a new one
  * gets a reply, or after ten command timeouts. A slow connection is kept, and renewals on it have no timeout.
  *
  * <p><b>Settings of the client that matter here.</b> Redisson switches TCP keep-alive on since 4.7.0, with the times of
@@ -59,7 +59,7 @@ public final class RedissonTransport extends ForwardingTransport {
 
     private static final System.Logger LOG = AsyncLog.of("dev.holdfast.redis");
 
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+    static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
     private final Primary primary;
     private final AtomicBoolean closed = new AtomicBoolean();
