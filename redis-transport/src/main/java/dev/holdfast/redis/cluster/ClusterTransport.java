@@ -222,6 +222,14 @@ public final class ClusterTransport implements RedisTransport {
         CompletionStage<T> runAt(Node node, boolean asking);
     }
 
+    /** A command that was not sent because its node was removed may be retried at another. */
+    private Throwable causeAt(Node node, Throwable failure) {
+        Throwable cause = Futures.cause(failure);
+        return node.isClosed() && !closed.get() && ServerTransport.isClosedFailure(cause)
+                ? BackendUnavailableException.transientFailure("not sent: " + node + " is no longer in use", null)
+                : cause;
+    }
+
     /** One command, which follows redirections until a node has answered it. */
     private final class RoutedCommand<T> {
 
@@ -255,7 +263,7 @@ public final class ClusterTransport implements RedisTransport {
                     ? node.idleCheck().afterPing(() -> runUnlessMoved(node, asking))
                     : operation.runAt(node, asking);
             outcome.whenComplete((answer, failure) -> {
-                Throwable cause = failure == null ? null : Futures.cause(failure);
+                Throwable cause = failure == null ? null : causeAt(node, failure);
                 node.recordOutcome(cause);
                 if (cause == null && slot >= 0) node.endOutage();
                 if (cause == null) reply.complete(answer);
@@ -328,7 +336,7 @@ public final class ClusterTransport implements RedisTransport {
                 String command, String script, List<String> keys, List<String> args) {
             CompletableFuture<List<String>> reply = new CompletableFuture<>();
             node.run(command, script, keys, args).whenComplete((answer, failure) -> {
-                Throwable cause = failure == null ? null : Futures.cause(failure);
+                Throwable cause = failure == null ? null : cluster.causeAt(node, failure);
                 node.recordOutcome(cause);
                 if (cause == null) reply.complete(answer);
                 else reply.completeExceptionally(withoutRedirection(cause));

@@ -38,6 +38,7 @@ final class Node implements CommandConnection {
     private final EvictionWatch evictions;
     private final IdleCheck idleCheck;
     private final OutageClock outage = new OutageClock();
+    private volatile boolean closed;
     private volatile boolean unanswered;
     private volatile boolean seesMinority;
     private volatile long suspectedNanos;
@@ -180,8 +181,13 @@ final class Node implements CommandConnection {
         replicationWaits.drop();
     }
 
+    boolean isClosed() {
+        return closed;
+    }
+
     @Override
     public void close() {
+        closed = true;
         replicationWaits.close();
         connection.close();
         askingConnection.close();

@@ -19,9 +19,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** A transport to one server, through any client library. */
 public final class ServerTransport implements RedisTransport {
+
+    private static final String CLOSED = "this transport is closed";
 
     private final CommandConnection connection;
     private final CheckedPubSub pubSub;
@@ -71,7 +74,12 @@ public final class ServerTransport implements RedisTransport {
 
     /** What any transport fails with after it was closed. */
     public static BackendUnavailableException closedFailure() {
-        return BackendUnavailableException.permanentFailure("this transport is closed", null);
+        return BackendUnavailableException.permanentFailure(CLOSED, null);
+    }
+
+    /** Whether this is a {@link #closedFailure}. An open transport must not pass on that of a connection it has replaced. */
+    public static boolean isClosedFailure(@Nullable Throwable failure) {
+        return failure instanceof BackendUnavailableException && CLOSED.equals(failure.getMessage());
     }
 
     /** The server may have been replaced by one of another version. */

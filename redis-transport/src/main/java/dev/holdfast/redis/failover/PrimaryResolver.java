@@ -2,6 +2,7 @@ package dev.holdfast.redis.failover;
 
 import dev.holdfast.redis.connection.Address;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -21,6 +22,11 @@ public interface PrimaryResolver extends AutoCloseable {
     /** Runs the task, which must not block, when a call of {@link #resolve} would name a new primary. Only a hint. */
     default void whenChanged(Runnable task) {}
 
+    /** The failovers in progress that will replace this primary, by the latest replies. Sends nothing. */
+    default List<Failover> failoversOf(Address primary) {
+        return List.of();
+    }
+
     /** Closes the connections. Idempotent. */
     @Override
     void close();
@@ -33,4 +39,7 @@ public interface PrimaryResolver extends AutoCloseable {
      * @param announced for how long it has been named as the primary
      */
     record PrimaryStatus(Address primary, boolean suspectedDown, Duration announced) {}
+
+    /** A failover in progress, and when it was first and last reported, by the time source. */
+    record Failover(Address oldPrimary, long firstReported, long lastReported) {}
 }

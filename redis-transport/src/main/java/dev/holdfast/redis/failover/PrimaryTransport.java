@@ -219,10 +219,18 @@ public final class PrimaryTransport implements RedisTransport {
     }
 
     private <T> CompletionStage<T> watchFailures(PrimaryConnection server, CompletionStage<T> reply) {
+        CompletableFuture<T> outcome = new CompletableFuture<>();
         reply.whenComplete((answer, failure) -> {
-            if (failure != null) onCommandFailure(server, Futures.cause(failure));
+            if (failure == null) {
+                outcome.complete(answer);
+            } else if (serving != server && ServerTransport.isClosedFailure(Futures.cause(failure))) {
+                Futures.forward(noPrimary(), outcome);
+            } else {
+                outcome.completeExceptionally(failure);
+                onCommandFailure(server, Futures.cause(failure));
+            }
         });
-        return reply;
+        return outcome;
     }
 
     private void onCommandFailure(PrimaryConnection server, Throwable failure) {
@@ -295,7 +303,10 @@ public final class PrimaryTransport implements RedisTransport {
         lastResolvedNanos = asked;
         Futures.ask(resolver::resolve).whenComplete((status, failure) -> {
             // Before the next resolution may start, so that an older status never overwrites a newer one.
-            if (failure == null) follow(status);
+            if (failure == null) {
+                follow(status);
+                resolver.failoversOf(status.primary()).forEach(succession::ends);
+            }
             resolving.set(false);
             if (failure == null) {
                 troubled = status.suspectedDown();

@@ -10,14 +10,17 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The primary as one Sentinel sees it.
  *
  * @param epoch the configuration epoch. Each failover increases it, and a majority of the Sentinels has to agree, so
  *     the view with the greater epoch is newer
+ * @param replacing the old primary of a failover that this Sentinel is running; null if there is none
  */
-record SentinelView(PrimaryStatus status, long epoch) {
+record SentinelView(
+        PrimaryStatus status, long epoch, @Nullable Address replacing) {
 
     /** Parses the reply to SENTINEL MASTER. Only during a failover does the address take a second request. */
     static CompletionStage<SentinelView> read(List<String> master, Supplier<CompletionStage<List<String>>> address) {
@@ -32,6 +35,12 @@ record SentinelView(PrimaryStatus status, long epoch) {
         Map<String, String> fields = new HashMap<>();
         for (int i = 0; i + 1 < master.size(); i += 2) fields.put(master.get(i), master.get(i + 1));
         return fields;
+    }
+
+    private static @Nullable Address listedPrimary(Map<String, String> fields) {
+        String host = fields.get("ip");
+        String port = fields.get("port");
+        return host == null || port == null ? null : new Address(host, Integer.parseInt(port));
     }
 
     /**
@@ -55,7 +64,8 @@ record SentinelView(PrimaryStatus status, long epoch) {
                 return new SentinelView(
                         new PrimaryStatus(
                                 primary, flags.contains("down") || isFailingOver, Duration.ofMillis(announced)),
-                        epoch);
+                        epoch,
+                        isFailingOver ? listedPrimary(fields) : null);
             }
         } catch (NumberFormatException e) {
             // Reported below.

@@ -5,6 +5,7 @@ import dev.holdfast.lock.internal.ReplyTimeout;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.connection.Activity;
+import dev.holdfast.redis.connection.Address;
 import dev.holdfast.redis.connection.CommandConnection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +37,9 @@ public final class Sentinels implements PrimaryResolver {
 
     /** For how long a Sentinel counts as silent. Longer than the pause between the polls of any client that polls. */
     private static final long PACE_MEMORY = Duration.ofSeconds(4).toNanos();
+
+    /** Sentinel's default {@code failover-timeout}. Reports that are further apart belong to different failovers. */
+    private static final long FAILOVER_MEMORY = Duration.ofMinutes(3).toNanos();
 
     private final String name;
     private final Supplier<List<Supplier<CompletionStage<CommandConnection>>>> connectors;
@@ -127,6 +131,7 @@ public final class Sentinels implements PrimaryResolver {
                 return false;
             }
             sentinel.pace = time.nanos() - sent < GRACE.toNanos() ? Pace.PROMPT : Pace.SLOW;
+            sentinel.recordFailover(view.replacing());
             boolean isLate = poll.result().isDone();
             poll.answered(view);
             if (isLate && view.epoch() > highestEpochSeen.get()) report(view);
@@ -160,6 +165,17 @@ public final class Sentinels implements PrimaryResolver {
         else changed.run();
     }
 
+    /** Only the Sentinel that runs a failover reports it, so every reply counts, whichever one its poll has accepted. */
+    @Override
+    public List<Failover> failoversOf(Address primary) {
+        List<Failover> failovers = new ArrayList<>();
+        for (SentinelConnection each : sentinels) {
+            Failover failover = each.failover;
+            if (failover != null && failover.oldPrimary().equals(primary)) failovers.add(failover);
+        }
+        return failovers;
+    }
+
     @Override
     public void whenChanged(Runnable task) {
         changed = task;
@@ -182,11 +198,23 @@ public final class Sentinels implements PrimaryResolver {
         private volatile boolean closed;
 
         private volatile Pace pace = Pace.PROMPT;
+        private volatile @Nullable Failover failover;
 
         SentinelConnection(Supplier<CompletionStage<CommandConnection>> connector, TimeSource time) {
             this.connector = connector;
             this.time = time;
             this.lastQuery = time.nanos();
+        }
+
+        void recordFailover(@Nullable Address oldPrimary) {
+            long now = time.nanos();
+            Failover known = failover;
+            if (oldPrimary == null) failover = null;
+            else if (known != null
+                    && known.oldPrimary().equals(oldPrimary)
+                    && now - known.lastReported() < FAILOVER_MEMORY)
+                failover = new Failover(oldPrimary, known.firstReported(), now);
+            else failover = new Failover(oldPrimary, now, now);
         }
 
         /** One that was silent long ago may be back: a poll waits for it unless a majority replies. */

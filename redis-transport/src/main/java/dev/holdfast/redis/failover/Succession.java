@@ -27,6 +27,9 @@ final class Succession {
     /** For how long a failed poll excuses the lack of an answer. Longer than from one such failure to the next. */
     private static final long EXCUSE = Duration.ofSeconds(4).toNanos();
 
+    /** The longest pause of an old primary: a failover may get stuck while that primary is healthy. */
+    private static final long LONGEST_PAUSE = Duration.ofMillis(4500).toNanos();
+
     private final TimeSource time;
     private volatile long askedAt;
     private volatile long grantsFrom;
@@ -46,6 +49,16 @@ final class Succession {
      */
     void begins(Duration announced) {
         grantsFrom = time.nanos() + Math.max(0, PAUSE - announced.toNanos());
+    }
+
+    /**
+     * The primary in use is being replaced, and gets only renewals. Its replica is promoted about a second before a Sentinel names
+     * it, and all writes in between are lost.
+     */
+    void ends(PrimaryResolver.Failover failover) {
+        long reportedFor = failover.lastReported() - failover.firstReported();
+        long until = failover.firstReported() + Math.min(reportedFor + PAUSE, LONGEST_PAUSE);
+        if (until - grantsFrom > 0) grantsFrom = until;
     }
 
     /** The primary in use was named. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.lock.internal.Failures;
+import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.Script;
 import dev.holdfast.redis.cluster.FakeCluster.FakeNode;
 import dev.holdfast.redis.internal.ScriptNeed;
@@ -301,5 +303,18 @@ class ClusterTransportTest {
         assertThat(cluster.network.openConnections()).isZero();
         cluster.advance(11_000);
         assertThat(cluster.time.pending()).isZero();
+    }
+
+    @Test
+    void aRemovedNodeFailsPermanentlyOnlyIfTheTransportIsClosed() {
+        assertServedBy(first, 0);
+        RedisTransport removed = cluster.transport.nodes().get(0);
+        cluster.move(0, cluster.spare, cluster.nodes);
+        cluster.subscribeHolderOf(Set.of("any"), () -> {});
+        cluster.advance(180_000);
+        Script script = Script.of("any", "return {}");
+        assertThat(failure(removed.evalsha(script, List.of(), List.of()))).matches(Failures::isTransient);
+        cluster.transport.close();
+        assertThat(failure(removed.evalsha(script, List.of(), List.of()))).hasMessage("this transport is closed");
     }
 }

@@ -331,4 +331,67 @@ class PrimaryTransportTest {
         assertThat(group.time.pending()).isZero();
         assertThat(group.old.executed).isEmpty();
     }
+
+    private void beginFailover(int leader) {
+        group.sentinels.get(leader).flags = "master,failover_in_progress";
+    }
+
+    @ParameterizedTest(name = "the leader's round trip takes {0} ms")
+    @ValueSource(ints = {1, 50, 300})
+    void aPrimaryThatIsBeingReplacedGetsOnlyRenewals(int roundTrip) {
+        client.toSentinels.get(2).roundTrip(Duration.ofMillis(roundTrip));
+        beginFailover(2);
+        group.advance(roundTrip < 100 ? 750 : 1900);
+        CompletableFuture<List<String>> grant = client.grant();
+        assertServedBy(group.old, client.renew(), 5);
+        group.advance(1600);
+        assertThat(grant).isNotDone();
+        group.promote(2);
+        group.advance(3500);
+        assertThat(group.old.executed).extracting(Execution::what).containsExactly("renew");
+        assertServedBy(group.next, client.grant(), 5);
+    }
+
+    @ParameterizedTest(name = "holds a lease: {0}")
+    @ValueSource(booleans = {true, false})
+    void eachStuckFailoverPausesOnceForFiveSecondsAtMost(boolean holds) {
+        client.holds = holds;
+        for (int i = 0; i < 2; i++) {
+            beginFailover(2);
+            group.advance(1200);
+            CompletableFuture<List<String>> grant = client.grant();
+            group.advance(2000);
+            assertThat(grant).isNotDone();
+            assertServedBy(group.old, grant, 3000);
+            group.advance(20_000);
+            assertServedBy(group.old, client.grant(), 20);
+            group.sentinels.get(2).flags = "master";
+            assertNoCallWaits();
+        }
+    }
+
+    @Test
+    void thePauseOfAFailoverAddsNoPolls() {
+        beginFailover(2);
+        keepBusy(group, List.of(client), 10_000);
+        assertThat(group.sentinels).allSatisfy(each -> assertThat(each.polls).isBetween(16, 28));
+    }
+
+    @ParameterizedTest(name = "the transport stays open: {0}")
+    @ValueSource(booleans = {true, false})
+    void aQueuedDurableCommandFailsPermanentlyOnlyIfTheTransportIsClosed(boolean open) {
+        client.toOld.blackhole();
+        List<CompletionStage<?>> calls = new ArrayList<>();
+        for (int i = 0; i < 2; i++)
+            calls.add(client.transport.evalThenWait(
+                    FakeSentinelGroup.GRANT, List.of(), List.of("grant"), new Copies(1, false), Duration.ofSeconds(1)));
+        if (open) group.promote(0, 1, 2);
+        else client.transport.close();
+        group.advance(5000);
+        assertThat(calls.get(1)).isDone();
+        assertThat(failure(calls.get(1)))
+                .isInstanceOfSatisfying(
+                        BackendUnavailableException.class,
+                        e -> assertThat(e.isTransient()).isEqualTo(open));
+    }
 }

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 class SentinelPollTest {
 
     private static final SentinelView OLD =
-            new SentinelView(new PrimaryStatus(new Address("old", 1), false, Duration.ZERO), 4);
+            new SentinelView(new PrimaryStatus(new Address("old", 1), false, Duration.ZERO), 4, null);
     private static final SentinelView NEW =
-            new SentinelView(new PrimaryStatus(new Address("new", 2), false, Duration.ZERO), 5);
+            new SentinelView(new PrimaryStatus(new Address("new", 2), false, Duration.ZERO), 5, null);
     private static final BackendUnavailableException SILENT =
             BackendUnavailableException.transientFailure("silent", null);
 
@@ -122,7 +122,8 @@ class SentinelPollTest {
                 "name", "main", "ip", "10.0.0.1", "port", "6379", "flags", "master,s_down", "config-epoch", "12");
         SentinelView view = SentinelView.of(master, List.of("10.0.0.7", "6380"));
         assertThat(view)
-                .isEqualTo(new SentinelView(new PrimaryStatus(new Address("10.0.0.7", 6380), true, Duration.ZERO), 12));
+                .isEqualTo(new SentinelView(
+                        new PrimaryStatus(new Address("10.0.0.7", 6380), true, Duration.ZERO), 12, null));
         assertThatThrownBy(() -> SentinelView.of(master, List.of(""))).isInstanceOf(BackendUnavailableException.class);
     }
 

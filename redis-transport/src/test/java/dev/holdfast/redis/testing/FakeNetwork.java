@@ -228,8 +228,8 @@ public final class FakeNetwork implements Connector {
 
         @Override
         public CompletionStage<List<String>> command(List<String> parts, boolean untimed) {
-            if (closed || link.refusing || (!untimed && pending.isSilent()))
-                return CompletableFuture.failedFuture(refused());
+            if (closed) return pending.notSent(this, true);
+            if (link.refusing || (!untimed && pending.isSilent())) return CompletableFuture.failedFuture(refused());
             PendingCommands.Command command = pending.begin(parts, null, untimed, failure -> {});
             command.markSent();
             int sentOn = socket;
