@@ -66,7 +66,8 @@ public interface RedisTransport extends AutoCloseable {
      *
      * @param channel the channel's name
      * @param messages receives each message, in order, on a thread that must not be blocked
-     * @param resumed runs each time the subscription is restored after a gap, in which messages may have been lost
+     * @param resumed runs each time the subscription is restored after a gap, in which messages may have been lost. A
+     *     wrapper has to pass this object on unchanged: a lock client also learns of reconnects through it
      * @return ends the subscription when it is closed
      * @throws dev.holdfast.lock.BackendUnavailableException if the server is unreachable or refuses the channel
      */

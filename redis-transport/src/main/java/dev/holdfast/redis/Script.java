@@ -4,8 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,16 @@ import org.jspecify.annotations.Nullable;
  * See {@link ScriptRunner}.
  */
 public final class Script {
+
+    /** A background check that the caller of a script needs, and that an idle transport would skip. */
+    public enum Need {
+
+        /** The replies come as pub/sub notifications, so that connection is checked for the next seconds. */
+        PUB_SUB,
+
+        /** The caller uses the result without further commands, so a clone of its process must soon find its connection broken. */
+        CLONE_DETECTION
+    }
 
     private final String name;
     private final String body;
@@ -79,7 +91,7 @@ public final class Script {
         return new Script(
                 other.name + " within " + name,
                 "local function " + function + "(KEYS, ARGV)\n" + other.body + "\nend\n" + body,
-                new Role(false, false, false, role.keys, role.args, null));
+                new Role(false, false, false, role.keys, role.args, null, role.needs));
     }
 
     /**
@@ -95,7 +107,7 @@ public final class Script {
      * that reject work to spare a server let upkeep pass. The server does not see the mark.
      */
     public Script asUpkeep() {
-        return as(new Role(true, role.renewal, role.readOnly, role.keys, role.args, role.shortcut));
+        return as(new Role(true, role.renewal, role.readOnly, role.keys, role.args, role.shortcut, role.needs));
     }
 
     /**
@@ -104,7 +116,7 @@ public final class Script {
      * for as long as the connection lives.
      */
     public Script asRenewal() {
-        return as(new Role(true, true, role.readOnly, role.keys, role.args, role.shortcut));
+        return as(new Role(true, true, role.readOnly, role.keys, role.args, role.shortcut, role.needs));
     }
 
     /**
@@ -113,7 +125,7 @@ public final class Script {
      * use this for scripts whose reply lets a caller proceed.
      */
     public Script asReading() {
-        return as(new Role(role.upkeep, role.renewal, true, role.keys, role.args, role.shortcut));
+        return as(new Role(role.upkeep, role.renewal, true, role.keys, role.args, role.shortcut, role.needs));
     }
 
     /**
@@ -125,7 +137,7 @@ public final class Script {
      * @param args how many of the first {@code ARGV}
      */
     public Script naming(int keys, int args) {
-        return as(new Role(role.upkeep, role.renewal, role.readOnly, keys, args, role.shortcut));
+        return as(new Role(role.upkeep, role.renewal, role.readOnly, keys, args, role.shortcut, role.needs));
     }
 
     /**
@@ -137,7 +149,13 @@ public final class Script {
      */
     public Script orCommand(String command, int argument) {
         return as(new Role(
-                role.upkeep, role.renewal, role.readOnly, role.keys, role.args, new Shortcut(command, argument)));
+                role.upkeep,
+                role.renewal,
+                role.readOnly,
+                role.keys,
+                role.args,
+                new Shortcut(command, argument),
+                role.needs));
     }
 
     /**
@@ -168,6 +186,26 @@ public final class Script {
         return command;
     }
 
+    /**
+     * {@return a copy that also needs this check} The server does not see the mark.
+     *
+     * @param need what a transport starts to check when it sends the script
+     */
+    public Script needing(Need need) {
+        Set<Need> needs = EnumSet.of(need);
+        needs.addAll(role.needs);
+        return as(new Role(role.upkeep, role.renewal, role.readOnly, role.keys, role.args, role.shortcut, needs));
+    }
+
+    /**
+     * {@return whether this script needs the check}
+     *
+     * @param need any check
+     */
+    public boolean needs(Need need) {
+        return role.needs.contains(need);
+    }
+
     /** {@return whether this script only keeps or releases what is already held} */
     public boolean isUpkeep() {
         return role.upkeep;
@@ -193,7 +231,7 @@ public final class Script {
                 body,
                 withoutShebang,
                 withoutShebang,
-                new Role(role.upkeep, role.renewal, false, role.keys, role.args, null));
+                new Role(role.upkeep, role.renewal, false, role.keys, role.args, null, role.needs));
     }
 
     /** How many of the first {@code KEYS} belong to this library. */
@@ -245,9 +283,10 @@ public final class Script {
             boolean readOnly,
             int keys,
             int args,
-            @Nullable Shortcut shortcut) {
+            @Nullable Shortcut shortcut,
+            Set<Need> needs) {
 
-        static final Role USUAL = new Role(false, false, false, Integer.MAX_VALUE, 0, null);
+        static final Role USUAL = new Role(false, false, false, Integer.MAX_VALUE, 0, null, Set.of());
     }
 
     /** @param argument the index in {@code ARGV}, or {@link #ALL} */

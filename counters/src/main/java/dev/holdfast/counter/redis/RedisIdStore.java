@@ -3,7 +3,6 @@ package dev.holdfast.counter.redis;
 import dev.holdfast.counter.spi.IdStore;
 import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.Script;
-import dev.holdfast.redis.internal.ScriptNeed;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
@@ -13,7 +12,7 @@ final class RedisIdStore implements IdStore {
 
     /** A clone of this process would repeat the ids of a block. */
     private static final Script LEASE =
-            ScriptNeed.CLONE_DETECTION.mark(Script.load(RedisIdStore.class, "id_lease.lua"));
+            Script.load(RedisIdStore.class, "id_lease.lua").needing(Script.Need.CLONE_DETECTION);
 
     private final RedisCounterStore store;
 

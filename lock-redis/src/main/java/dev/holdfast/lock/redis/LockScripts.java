@@ -1,7 +1,6 @@
 package dev.holdfast.lock.redis;
 
 import dev.holdfast.redis.Script;
-import dev.holdfast.redis.internal.ScriptNeed;
 import java.util.List;
 
 /** The scripts of locks, semaphores and read/write locks. */
@@ -34,8 +33,8 @@ final class LockScripts {
     static final Script REVOKE_SHARE = upkeep(load("share_revoke.lua"));
     static final Script SCAN = load("name_scan.lua").allowOom().asReading().naming(0, 1);
     static final Script CLIENTS = load("client_list.lua").allowOom().asReading().naming(0, 1);
-    static final Script TELL = ScriptNeed.PUB_SUB.mark(
-            load("client_tell.lua").allowOom().asReading().naming(0, 1));
+    static final Script TELL =
+            load("client_tell.lua").allowOom().asReading().naming(0, 1).needing(Script.Need.PUB_SUB);
 
     private LockScripts() {}
 

@@ -165,7 +165,7 @@ public final class ClusterTransport implements RedisTransport {
     @Override
     public Subscription subscribe(String channel, Consumer<String> messages, Runnable resumed) {
         if (closed.get()) throw ServerTransport.closedFailure();
-        return activity.track(resumed, subscriptions.add(channel, messages, resumed));
+        return activity.track(channel, resumed, subscriptions.add(channel, messages, resumed));
     }
 
     @Override

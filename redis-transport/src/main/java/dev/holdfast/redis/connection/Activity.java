@@ -1,11 +1,13 @@
 package dev.holdfast.redis.connection;
 
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Gaps;
 import dev.holdfast.lock.internal.LeaseHolder;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
+import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.Script;
-import dev.holdfast.redis.internal.ScriptNeed;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -17,12 +19,14 @@ import java.util.function.Predicate;
  * costs the servers next to nothing. Thread-safe.
  *
  * <p>A transport is active while a subscriber holds a lease, and for 5 s after a reconnect or a script that {@linkplain
- * ScriptNeed#PUB_SUB needs pub/sub}. Other commands leave it idle, however frequent they are.
+ * Script.Need#PUB_SUB needs pub/sub}. Other commands leave it idle, however frequent they are.
  */
 public final class Activity {
 
     /** An idle transport sends one command after this time, so that no proxy or firewall drops its connection. */
     public static final long KEEP_ALIVE = Duration.ofSeconds(30).toNanos();
+
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.redis");
 
     private static final long LINGER = Duration.ofSeconds(5).toNanos();
 
@@ -51,8 +55,8 @@ public final class Activity {
     public void commandSent(Script script) {
         lastCommand = time.nanos();
         if (script.isUpkeep()) lastCheckDue = lastCommand + FAILOVER_KNOWN;
-        if (ScriptNeed.PUB_SUB.isMarked(script)) linger();
-        if (ScriptNeed.CLONE_DETECTION.isMarked(script)) detectsClones = true;
+        if (script.needs(Script.Need.PUB_SUB)) linger();
+        if (script.needs(Script.Need.CLONE_DETECTION)) detectsClones = true;
     }
 
     /** Keeps the transport active for 5 s. */
@@ -85,7 +89,13 @@ public final class Activity {
      * @param resumed its callback, which may be a {@link LeaseHolder}
      * @return closes the given subscription
      */
-    public Subscription track(Runnable resumed, Subscription subscription) {
+    public Subscription track(String channel, Runnable resumed, Subscription subscription) {
+        if (channel.contains(Keys.channel("")) && !(resumed instanceof LeaseHolder))
+            LOG.log(
+                    Level.WARNING,
+                    "A transport wrapper has replaced the resumed callback of {0}: clones of this process are not"
+                            + " detected, and releases are not repeated after a failover. Pass the callback on unchanged.",
+                    channel);
         Subscriber subscriber = new Subscriber(resumed, LeaseHolder.of(resumed));
         subscribers.add(subscriber);
         return () -> {
@@ -110,7 +120,7 @@ public final class Activity {
         return askedAt - due < 0 && (time.nanos() - due >= 0 || time.nanos() - askedAt >= LINGER);
     }
 
-    /** Whether a caller {@linkplain ScriptNeed#CLONE_DETECTION needs} a {@code PING} every 2 s. */
+    /** Whether a caller {@linkplain Script.Need#CLONE_DETECTION needs} a {@code PING} every 2 s. */
     public boolean detectsClones() {
         return detectsClones;
     }

@@ -128,7 +128,7 @@ public final class ServerTransport implements RedisTransport {
 
     @Override
     public Subscription subscribe(String channel, Consumer<String> messages, Runnable resumed) {
-        return activity.track(resumed, pubSub.subscribe(channel, messages, resumed));
+        return activity.track(channel, resumed, pubSub.subscribe(channel, messages, resumed));
     }
 
     /** For a caller that has to check its own conditions again after the {@code PING}. */

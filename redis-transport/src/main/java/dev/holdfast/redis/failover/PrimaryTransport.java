@@ -248,7 +248,7 @@ public final class PrimaryTransport implements RedisTransport {
                     : BackendUnavailableException.transientFailure(
                             "cannot subscribe: there is no primary at the moment", lastFailure);
         });
-        return activity.track(resumed, subscription);
+        return activity.track(channel, resumed, subscription);
     }
 
     /** The traits of the primary in use; those of the first one while there is none. */

@@ -128,16 +128,17 @@ public final class MeteredTransport extends ForwardingTransport {
 
     @Override
     public Subscription subscribe(String channel, Consumer<String> messages, Runnable resumed) {
+        Runnable counted = () -> {
+            this.resumed.increment();
+            resumed.run();
+        };
         return super.subscribe(
                 channel,
                 message -> {
                     this.messages.increment();
                     messages.accept(message);
                 },
-                LeaseHolder.of(resumed).onResumed(() -> {
-                    this.resumed.increment();
-                    resumed.run();
-                }));
+                resumed instanceof LeaseHolder holder ? holder.onResumed(counted) : counted);
     }
 
     @Override

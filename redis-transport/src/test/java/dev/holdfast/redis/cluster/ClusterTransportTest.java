@@ -9,7 +9,6 @@ import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.Script;
 import dev.holdfast.redis.cluster.FakeCluster.FakeNode;
-import dev.holdfast.redis.internal.ScriptNeed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -194,7 +193,7 @@ class ClusterTransportTest {
 
     @Test
     void aClientWithIdBlocksKeepsProbingItsConnection() {
-        Script lease = ScriptNeed.CLONE_DETECTION.mark(Script.of("ids", "return {}"));
+        Script lease = Script.of("ids", "return {}").needing(Script.Need.CLONE_DETECTION);
         var unused = cluster.transport.evalsha(lease, List.of(FakeCluster.keyOf(0)), List.of());
         cluster.advance(60_000);
         for (int i = 0; i < 20; i++) {

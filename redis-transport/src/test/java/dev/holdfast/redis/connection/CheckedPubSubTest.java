@@ -52,7 +52,7 @@ class CheckedPubSubTest {
                 suspensions++;
             }
         };
-        activity.track(holder.onResumed(() -> {}), () -> {});
+        activity.track(CHANNEL, holder.onResumed(() -> {}), () -> {});
         commands.whenReopened(checked::checkNow);
     }
 

@@ -29,7 +29,7 @@ class EvictionWatchTest {
         });
         Activity activity = new Activity(time);
         LeaseHolder holder = names -> holds;
-        activity.track(holder.onResumed(() -> revalidations++), () -> {});
+        activity.track("leases", holder.onResumed(() -> revalidations++), () -> {});
         watch = new EvictionWatch(
                 network.connect(FakeNetwork.address(1)).toCompletableFuture().join(), time, activity);
         EvictionWatch.schedule(time, () -> watch.poll(name -> true));

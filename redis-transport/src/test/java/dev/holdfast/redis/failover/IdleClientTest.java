@@ -6,7 +6,6 @@ import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.redis.Script;
 import dev.holdfast.redis.failover.FakeSentinelGroup.Client;
 import dev.holdfast.redis.failover.FakeSentinelGroup.Execution;
-import dev.holdfast.redis.internal.ScriptNeed;
 import dev.holdfast.redis.testing.FakeNetwork.Link;
 import dev.holdfast.redis.testing.Stages;
 import java.time.Duration;
@@ -283,7 +282,10 @@ class IdleClientTest {
 
     @Test
     void aQueryOfTheInspectorMakesAClientActive() {
-        Script query = ScriptNeed.PUB_SUB.mark(Script.of("query", "return {}"));
+        Script query = Script.of("query", "return {}")
+                .needing(Script.Need.PUB_SUB)
+                .allowOom()
+                .asReading();
         var unused = client.transport.evalsha(query, List.of(), List.of("query"));
         group.advance(4000);
         assertThat(polls()).isGreaterThan(5);

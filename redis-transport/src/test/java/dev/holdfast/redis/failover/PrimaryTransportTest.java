@@ -5,11 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.lock.internal.LeaseHolder;
 import dev.holdfast.lock.spi.Copies;
+import dev.holdfast.lock.testing.Logs;
+import dev.holdfast.redis.Keys;
+import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.failover.FakeSentinelGroup.Client;
 import dev.holdfast.redis.failover.FakeSentinelGroup.Execution;
 import dev.holdfast.redis.failover.FakeSentinelGroup.Server;
+import dev.holdfast.redis.micrometer.MeteredTransport;
 import dev.holdfast.redis.testing.FakeNetwork.Link;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -393,5 +399,21 @@ class PrimaryTransportTest {
                 .isInstanceOfSatisfying(
                         BackendUnavailableException.class,
                         e -> assertThat(e.isTransient()).isEqualTo(open));
+    }
+
+    @Test
+    void aWrapperThatHidesTheLeaseHolderIsReported() {
+        RedisTransport metered = MeteredTransport.around(client.transport, new SimpleMeterRegistry());
+        Runnable resumed = LeaseHolder.NONE.onResumed(() -> {});
+        try (Logs logs = Logs.of("dev.holdfast.redis")) {
+            metered.subscribe("wrapper-news", message -> {}, () -> {});
+            metered.subscribe(Keys.channel("wrapper-passes"), message -> {}, resumed);
+            metered.subscribe(Keys.channel("wrapper-hides"), message -> {}, () -> resumed.run());
+            assertThat(logs.warnings())
+                    .filteredOn(each -> each.contains("wrapper-"))
+                    .singleElement()
+                    .asString()
+                    .contains("wrapper-hides");
+        }
     }
 }
