@@ -1,6 +1,7 @@
 package dev.holdfast.counter.micrometer;
 
 import dev.holdfast.counter.CounterListener;
+import dev.holdfast.lock.internal.RegistryListener;
 import dev.holdfast.lock.micrometer.MeterOptions;
 import dev.holdfast.lock.micrometer.NameGroups;
 import dev.holdfast.lock.micrometer.NameTagger;
@@ -21,13 +22,15 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Safe for use by many threads.
  */
-public final class CounterMeters implements CounterListener {
+@SuppressWarnings("exports") // the superclass has no public members
+public final class CounterMeters extends RegistryListener implements CounterListener {
 
     private final NameGroups<CounterGroup> counters;
     private final NameGroups<Counter> limiters;
     private final NameGroups<Timer> streams;
 
     private CounterMeters(MeterRegistry registry, MeterOptions options) {
+        super(registry);
         NameTagger tagger = options.cappedTagger();
         counters = new NameGroups<>(tagger, group -> new CounterGroup(registry, options, group));
         limiters = new NameGroups<>(

@@ -34,10 +34,20 @@ public final class Listeners<L> {
         })));
     }
 
-    /** Drops repeats by identity: equal listeners may still be two. */
+    /** Marks default meters, which are dropped when they are joined with other meters on the same registry. */
+    public static <L extends RegistryListener> L replaceable(L meters) {
+        meters.makeReplaceable();
+        return meters;
+    }
+
+    /** Drops {@linkplain #replaceable replaced} meters, and repeats by identity: equal listeners may still be two. */
     public static <L> List<L> distinct(Stream<L> listeners) {
         Set<L> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-        return listeners.filter(seen::add).toList();
+        List<L> all = listeners.filter(seen::add).toList();
+        return all.stream()
+                .filter(each -> !(each instanceof RegistryListener meters
+                        && all.stream().anyMatch(meters::isReplacedBy)))
+                .toList();
     }
 
     public boolean isEmpty() {

@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
  * are ids, such as {@code order-42}, and would use up all groups. A few fixed ones, such as {@code s3-sync}, keep their meters.
  *
  * <p>Behind one of the {@link NamePrefixes}, the next word is the group. It may be an id too, so words get half of the groups.
+ * A segment with {@code @} is never a group, because it may be an e-mail address.
  */
 final class DefaultTagger implements NameTagger {
 
@@ -37,9 +38,10 @@ final class DefaultTagger implements NameTagger {
             String word = NUMBER_SUFFIX
                     .matcher(BEFORE_COLON.tag(name.substring(prefix)))
                     .replaceFirst("");
-            if (WORD.matcher(word).matches() && words.size() < maxWords) words.add(word);
+            if (word.indexOf('@') < 0 && WORD.matcher(word).matches() && words.size() < maxWords) words.add(word);
             if (words.contains(word)) return word;
         }
+        if (BEFORE_COLON.tag(name).indexOf('@') >= 0) return OTHER;
         boolean likeAnId = name.indexOf(':') < 0 && name.chars().anyMatch(Character::isDigit);
         return (likeAnId ? numbered : BEFORE_COLON).tag(name);
     }

@@ -8,6 +8,7 @@ import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.election.LeaderListener;
 import dev.holdfast.lock.fence.FenceListener;
+import dev.holdfast.lock.internal.RegistryListener;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Kind;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -27,7 +28,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Safe for use by many threads.
  */
-public final class LockMeters implements LockListener {
+@SuppressWarnings("exports") // the superclass has no public members
+public final class LockMeters extends RegistryListener implements LockListener {
 
     private final List<NameGroups<LockGroup>> groups;
     private final FenceMeters gates;
@@ -35,6 +37,7 @@ public final class LockMeters implements LockListener {
     private final OccupancySnapshot snapshot;
 
     private LockMeters(MeterRegistry registry, MeterOptions options) {
+        super(registry);
         NameTagger tagger = options.cappedTagger();
         FenceMeters guarding = new FenceMeters(registry, options, tagger);
         this.gates = guarding;

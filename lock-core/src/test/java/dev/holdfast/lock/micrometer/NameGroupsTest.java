@@ -55,6 +55,20 @@ class NameGroupsTest {
     }
 
     @Test
+    void aSegmentWithAnAtSignIsNoGroup() {
+        NameTagger tagger = MeterOptions.defaults().cappedTagger();
+        assertThat(Stream.of(
+                                "lock:ann@example.com",
+                                "ann1@example.com",
+                                "ann@example.com:cart",
+                                "user:ann@example.com",
+                                "lock:cart:ann@example.com",
+                                "lock:daily.report")
+                        .map(tagger::tag))
+                .containsExactly("lock", "other", "other", "user", "cart", "daily.report");
+    }
+
+    @Test
     void idsBehindAPrefixStayInTheGroupOfThePrefix() {
         NameTagger tagger = MeterOptions.defaults().cappedTagger();
         assertThat(Stream.of("lock:42", "lock:", "lock::a", "lock:f81d4fae-7dec-11d0-a765-00a0c91e6bf6")

@@ -2,6 +2,7 @@ package dev.holdfast.spring.boot;
 
 import dev.holdfast.counter.micrometer.CounterMeters;
 import dev.holdfast.lock.LockTracer;
+import dev.holdfast.lock.internal.Listeners;
 import dev.holdfast.lock.micrometer.LockMeters;
 import dev.holdfast.lock.micrometer.LockObservations;
 import dev.holdfast.redis.micrometer.MeteredTransport;
@@ -40,13 +41,13 @@ final class HoldfastMetricsAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean
         LockMeters holdfastLockMeters(MeterRegistry registry) {
-            return LockMeters.on(registry);
+            return Listeners.replaceable(LockMeters.on(registry));
         }
 
         @Bean
         @ConditionalOnMissingBean
         CounterMeters holdfastCounterMeters(MeterRegistry registry) {
-            return CounterMeters.on(registry);
+            return Listeners.replaceable(CounterMeters.on(registry));
         }
 
         @Bean
