@@ -22,6 +22,9 @@
     <application.spring-cloud>5.1.0</application.spring-cloud>
     <application.resilience4j>resilience4j-spring-boot4</application.resilience4j>
     <application.aspects>spring-boot-starter-aspectj</application.aspects>
+    <application.mvc-slice>spring-boot-webmvc-test</application.mvc-slice>
+    <application.flux-slice>spring-boot-webflux-test</application.flux-slice>
+    <application.jpa-slice>spring-boot-data-jpa-test</application.jpa-slice>
     <resilience4j.version>2.4.0</resilience4j.version>
     <spring-retry.version>2.0.13</spring-retry.version>
   </properties>
@@ -171,7 +174,7 @@
       <artifactId>spring-security-config</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Only what ApplicationTest compiles against. None of these triggers an auto-configuration. -->
+    <!-- Only what ApplicationTest and SlicesTest compile against. None of these triggers an auto-configuration. -->
     <dependency>
       <groupId>org.springframework.security</groupId>
       <artifactId>spring-security-web</artifactId>
@@ -192,6 +195,11 @@
       <groupId>io.github.resilience4j</groupId>
       <artifactId>resilience4j-annotations</artifactId>
       <version>${resilience4j.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.mockito</groupId>
+      <artifactId>mockito-core</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -277,7 +285,16 @@
           <additionalClasspathDependencies>
             <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-actuator</artifactId><version>${application.spring-boot}</version></dependency>
             <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-security</artifactId><version>${application.spring-boot}</version></dependency>
-            <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-jdbc</artifactId><version>${application.spring-boot}</version></dependency>
+            <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-data-jpa</artifactId><version>${application.spring-boot}</version></dependency>
+            <dependency>
+              <groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-test</artifactId><version>${application.spring-boot}</version>
+              <exclusions>
+                <exclusion><groupId>org.junit.jupiter</groupId><artifactId>*</artifactId></exclusion>
+              </exclusions>
+            </dependency>
+            <dependency><groupId>org.springframework.boot</groupId><artifactId>${application.mvc-slice}</artifactId><version>${application.spring-boot}</version></dependency>
+            <dependency><groupId>org.springframework.boot</groupId><artifactId>${application.flux-slice}</artifactId><version>${application.spring-boot}</version></dependency>
+            <dependency><groupId>org.springframework.boot</groupId><artifactId>${application.jpa-slice}</artifactId><version>${application.spring-boot}</version></dependency>
             <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-validation</artifactId><version>${application.spring-boot}</version></dependency>
             <dependency><groupId>org.springframework.boot</groupId><artifactId>${application.aspects}</artifactId><version>${application.spring-boot}</version></dependency>
             <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>${h2.version}</version></dependency>
@@ -369,6 +386,7 @@
                 <configuration>
                   <includes>
                     <include>**/ApplicationTest.java</include>
+                    <include>**/SlicesTest.java</include>
                   </includes>
                   <!-- The starters bring Logback. -->
                   <classpathDependencyExcludes>org.slf4j:slf4j-nop</classpathDependencyExcludes>
@@ -399,6 +417,7 @@
             <configuration>
               <includes>
                 <include>**/ApplicationTest.java</include>
+                <include>**/SlicesTest.java</include>
               </includes>
               <classpathDependencyExcludes>
                 <exclude>org.springframework*:*</exclude>
@@ -436,6 +455,9 @@
         <application.spring-cloud>4.3.0</application.spring-cloud>
         <application.resilience4j>resilience4j-spring-boot3</application.resilience4j>
         <application.aspects>spring-boot-starter-aop</application.aspects>
+        <application.mvc-slice>spring-boot-test-autoconfigure</application.mvc-slice>
+        <application.flux-slice>spring-boot-test-autoconfigure</application.flux-slice>
+        <application.jpa-slice>spring-boot-test-autoconfigure</application.jpa-slice>
       </properties>
       <build>
         <plugins>
@@ -446,7 +468,11 @@
               <excludedGroups>${holdfast.profile.tags}</excludedGroups>
               <includes>
                 <include>**/ApplicationTest.java</include>
+                <include>**/SlicesTest.java</include>
                 <include>**/IdempotentTest.java</include>
+                <include>**/ReactiveEndTest.java</include>
+                <include>**/CallerGivesUpTest.java</include>
+                <include>**/CustomizerMetersTest.java</include>
               </includes>
             </configuration>
           </plugin>

@@ -90,13 +90,13 @@ final class BusyLog {
         Subject subject = demand.subjects().get(0);
         inspector
                 .holdersAsync(subject.kind(), subject.name())
-                .whenComplete((holders, failure) ->
-                        LOG.log(Level.WARNING, "{0}, which is held by {1}.", waits, text(holders, failure)));
+                .whenComplete((holders, failure) -> LOG.log(Level.WARNING, "{0}, {1}.", waits, text(holders, failure)));
     }
 
     private static String text(@Nullable List<Inspection.Holder> holders, @Nullable Throwable failure) {
-        if (holders == null) return "another process (" + failure + ")";
-        if (holders.isEmpty()) return "nobody at this moment";
-        return holders.stream().limit(3).map(Inspection.Holder::toString).collect(Collectors.joining("; "));
+        if (holders == null) return "which may be free: Redis did not report its holders (" + failure + ")";
+        if (holders.isEmpty()) return "which is held by nobody at this moment";
+        return "which is held by "
+                + holders.stream().limit(3).map(Inspection.Holder::toString).collect(Collectors.joining("; "));
     }
 }

@@ -47,6 +47,7 @@ final class Entry {
             Lease lease = entry.missing().blocking().acquire(demand.patience()).orElse(null);
             if (lease == null) return null;
             entry.add(lease);
+            demand.client().openInView().check(demand);
             acquired = true;
             return entry;
         } catch (InterruptedException e) {

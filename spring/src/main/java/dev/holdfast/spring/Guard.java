@@ -18,6 +18,7 @@ import org.springframework.core.ResolvableType;
  *
  * @param label the annotation and the method, for messages
  * @param kind whether the names are those of locks or of a semaphore
+ * @param lease the TTL of what is acquired
  * @param reentrant whether a call may enter the hold of the call around it
  * @param onBusy whether to throw or to skip when the wait is over
  * @param patience null to wait for as long as it takes, zero not to wait
@@ -30,6 +31,7 @@ record Guard(
         Kind kind,
         List<Name> names,
         Source source,
+        Duration lease,
         boolean reentrant,
         OnBusy onBusy,
         @Nullable Duration patience,

@@ -147,6 +147,7 @@ final class GuardReader {
                 Kind.LOCK,
                 Arrays.stream(names).map(name -> name(place, name)).toList(),
                 (holdfast, client, missing) -> LeaseSource.locks(holdfast, missing, options),
+                options.duration(),
                 true,
                 locked.onBusy(),
                 wait,
@@ -185,6 +186,7 @@ final class GuardReader {
                 List.of(name(place, permits.name())),
                 (holdfast, client, missing) ->
                         LeaseSource.permit(holdfast.semaphore(missing.get(0), limit), client.sizes()),
+                LeaseOptions.defaults().duration(),
                 true,
                 reject ? OnBusy.THROW : OnBusy.WAIT,
                 reject ? Duration.ZERO : null,
@@ -206,6 +208,7 @@ final class GuardReader {
                                 ? name(place, runOnce.value())
                                 : (target, arguments) -> jobs.of(place.qualified(), target)),
                 (holdfast, client, missing) -> LeaseSource.locks(holdfast, missing, options),
+                options.duration(),
                 // A run that starts the job again would run it twice.
                 false,
                 OnBusy.SKIP,

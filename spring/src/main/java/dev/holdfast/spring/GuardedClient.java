@@ -7,6 +7,7 @@ import java.lang.System.Logger.Level;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -31,14 +32,17 @@ final class GuardedClient {
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     private final SemaphoreSizes sizes = new SemaphoreSizes();
+    private final OpenInView openInView = new OpenInView();
     private final BusyLog log;
+    private final TimeSource time;
 
     /** What to close when the last call has ended. Set first when the application ends, and taken by who closes it. */
     private final AtomicReference<@Nullable Holdfast> closing = new AtomicReference<>();
 
     private volatile boolean ending;
 
-    private GuardedClient(BusyLog log) {
+    private GuardedClient(BusyLog log, TimeSource time) {
+        this.time = time;
         this.log = log;
     }
 
@@ -47,13 +51,24 @@ final class GuardedClient {
         return of(holdfast, TimeSource.system());
     }
 
-    /** @param time for tests: when a wait is a long one */
+    /** @param time for tests: measures long waits and grace periods */
     static GuardedClient of(Holdfast holdfast, TimeSource time) {
-        return ALL.computeIfAbsent(holdfast.locks(), locks -> new GuardedClient(new BusyLog(locks.inspector(), time)));
+        return ALL.computeIfAbsent(
+                Objects.requireNonNull(
+                        holdfast.locks(), "a guarded method cannot run on a mock of Holdfast: use Holdfast.inMemory()"),
+                locks -> new GuardedClient(new BusyLog(locks.inspector(), time), time));
     }
 
     SemaphoreSizes sizes() {
         return sizes;
+    }
+
+    TimeSource time() {
+        return time;
+    }
+
+    OpenInView openInView() {
+        return openInView;
     }
 
     BusyLog log() {

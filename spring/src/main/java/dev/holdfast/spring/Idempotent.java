@@ -29,8 +29,8 @@ import java.lang.annotation.Target;
  * {@code Mono} counts as thrown, and a commit with an unknown outcome as made. So the work must be undone when it throws, as by a
  * rollback. Whatever the method returns is stored, with any status. A client that disconnects stops nothing.
  *
- * <p>A replay is sent after interceptors and Spring Security have admitted the caller; no other aspect sees it. Each application,
- * HTTP method, path, principal and {@linkplain #scope() scope} has keys of its own.
+ * <p>A replay is sent after interceptors, Spring Security and the application's before and around advice have admitted the
+ * caller. Each application, HTTP method, path, principal and {@linkplain #scope() scope} has keys of its own.
  *
  * <p>If an instance crashes, or is paused for 30 s, while the method runs, a retry runs it again. If that does harm, the resource
  * has to recognise the retry: see {@link dev.holdfast.lock.fence.JdbcOnceGate}.

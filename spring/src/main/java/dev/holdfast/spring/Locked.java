@@ -19,9 +19,10 @@ import java.lang.annotation.Target;
  * on the thread that runs the method, also with {@code @Async}; each attempt of {@code @Retryable} acquires it anew.
  *
  * <p>If the method returns a {@link java.util.concurrent.CompletionStage} or a reactive type, the lock is held until
- * the result completes. A reactive method acquires it at each subscription, without blocking. A caller that cancels or
- * times out neither stops the work nor releases the lock: a future or {@code Mono} runs to its end, and a {@code Flux}
- * is cancelled at its next element. To limit the work, put the timeout inside the method.
+ * the result completes. A reactive method acquires it at each subscription, without blocking. If the caller cancels or
+ * times out, a future keeps the lock until it completes, and a {@code Flux} is cancelled and releases it. A {@code Mono} has its
+ * {@link #lease()} to finish, at least 30 s; then it is cancelled and releases the lock. Do not put {@code orTimeout} on a future
+ * inside the method: that releases the lock while the work goes on.
  *
  * <p>The lock is reentrant: a call within another one that holds the same lock on this thread, or in this reactive
  * chain, goes on at once. As with all advice of Spring, a method that the same object calls by {@code this} is not
@@ -56,7 +57,7 @@ public @interface Locked {
 
     /**
      * {@return for how long the lock stays taken after its holder has crashed} Such as {@code 10s}; by default 30 s. The
-     * lease is renewed while the method runs, so this is no limit for the method.
+     * lease is renewed while the method runs, so this is no limit for the method, except for a cancelled {@code Mono}.
      */
     String lease() default "";
 

@@ -7,10 +7,10 @@ import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.spi.Subscription;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.aopalliance.intercept.MethodInvocation;
 import org.reactivestreams.Publisher;
 import org.springframework.aop.ProxyMethodInvocation;
@@ -35,9 +35,17 @@ final class ReactiveCalls {
             Holdfast holdfast,
             GuardedClient client,
             MethodInvocation invocation) {
-        Publisher<Object> result = Flux.defer(() -> call(invocation, adapter));
-        for (int i = guards.held().size() - 1; i >= 0; i--)
-            result = guarded(guards.held().get(i), holdfast, client, invocation, result);
+        Flux<Object> method = Flux.defer(() -> call(invocation, adapter));
+        List<Guard> held = guards.held();
+        Flux<Object> result = held.isEmpty()
+                ? method
+                : Flux.create(caller -> {
+                    ReactiveWork work = new ReactiveWork(caller, held, !adapter.isMultiValue(), client.time());
+                    Flux<Object> chain = Flux.defer(() -> work.begin() ? method : Flux.empty());
+                    for (int i = held.size() - 1; i >= 0; i--)
+                        chain = acquiring(held.get(i), holdfast, client, invocation, work, chain);
+                    work.run(chain);
+                });
         Rate rate = guards.rate();
         return adapter.fromPublisher(
                 rate == null ? result : admission(rate, holdfast, invocation).thenMany(result));
@@ -63,20 +71,23 @@ final class ReactiveCalls {
         }
     }
 
-    private static Publisher<Object> guarded(
-            Guard guard, Holdfast holdfast, GuardedClient client, MethodInvocation invocation, Publisher<Object> work) {
+    private static Flux<Object> acquiring(
+            Guard guard,
+            Holdfast holdfast,
+            GuardedClient client,
+            MethodInvocation invocation,
+            ReactiveWork work,
+            Flux<Object> next) {
         return Flux.deferContextual(context -> {
             Demand demand = guard.demand(holdfast, client, invocation.getThis(), invocation.getArguments());
-            return Flux.usingWhen(
-                    Mono.fromSupplier(() -> new Subscribed(demand, context)),
-                    subscribed -> subscribed.run(guard, work),
-                    subscribed -> Mono.fromRunnable(subscribed::end));
+            Subscribed subscribed = new Subscribed(demand, context);
+            work.atEnd(() -> subscribed.end(work.wasStopped()));
+            return subscribed.run(guard, work, next);
         });
     }
 
     /**
-     * One subscription. It exists before anything is asked for, and is told of the end in any case: so a lease that
-     * arrives while the subscription is cancelled is released too.
+     * One guard of a subscription. It is ended in any case, so a lease that arrives during a cancellation is released too.
      */
     private static final class Subscribed {
 
@@ -88,13 +99,8 @@ final class ReactiveCalls {
 
         private volatile boolean ended;
 
-        /** The subscription, and its work once that has begun. The last to end releases. */
-        private final AtomicInteger users = new AtomicInteger(1);
-
         /** Completes with the reason if the work has to stop. Kept here, because the client does not. */
         private CompletableFuture<LeaseLostException> lost = new CompletableFuture<>();
-
-        private volatile boolean stopped;
 
         Subscribed(Demand demand, ContextView context) {
             entry = new Entry(demand, key -> context.getOrDefault(key, null));
@@ -112,9 +118,12 @@ final class ReactiveCalls {
             });
         }
 
-        Publisher<Object> run(Guard guard, Publisher<Object> work) {
+        Publisher<Object> run(Guard guard, ReactiveWork work, Flux<Object> next) {
             return Mono.fromFuture(answer(), true).flatMapMany(held -> {
-                if (held) return users.compareAndSet(1, 2) ? ReactiveWork.of(guarded(work), this::leave) : Flux.empty();
+                if (held) {
+                    if (!guard.mayBeLost()) reportLoss(work);
+                    return next.contextWrite(Context.of(entry.holds()));
+                }
                 if (guard.onBusy() != OnBusy.SKIP)
                     return Flux.error(entry.demand().busy());
                 entry.demand().client().log().skipped(guard, entry.demand());
@@ -134,30 +143,21 @@ final class ReactiveCalls {
             return answer;
         }
 
-        private Flux<Object> guarded(Publisher<Object> work) {
-            Flux<Object> running = Flux.from(work).contextWrite(Context.of(entry.holds()));
-            if (entry.demand().mayBeLost()) return running;
+        @SuppressWarnings("FutureReturnValueIgnored") // It never fails.
+        private void reportLoss(ReactiveWork work) {
             lost = entry.lost();
-            // The work is cancelled, and a transaction within it rolled back. Its subscriber gets the reason.
-            return running.takeUntilOther(Mono.fromFuture(lost, true).doOnNext(reason -> stop()))
-                    .concatWith(Flux.defer(() -> stopped ? Flux.error(lost.join()) : Flux.empty()));
-        }
-
-        private void stop() {
-            stopped = true;
-            entry.holds().values().forEach(SharedLease::leaveToExpireIfLost);
+            lost.thenAccept(work::lost);
         }
 
         @SuppressWarnings("FutureReturnValueIgnored") // Its failure was that of the subscription.
-        void end() {
+        void end(boolean stopped) {
             ended = true;
             // If it is too late to give up, the lease has arrived, or does so at this moment.
             asked.cancel(false);
-            acquired.whenComplete((held, failure) -> leave());
-        }
-
-        private void leave() {
-            if (users.decrementAndGet() == 0) entry.leaveAsync();
+            acquired.whenComplete((held, failure) -> {
+                if (stopped) entry.holds().values().forEach(SharedLease::leaveToExpireIfLost);
+                entry.leaveAsync();
+            });
         }
     }
 }

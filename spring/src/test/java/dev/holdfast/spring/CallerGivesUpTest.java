@@ -28,7 +28,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-/** A lock or permit is released when the work ends, not when its caller times out, cancels or disconnects. */
+/** A future or {@code Mono} releases when its work ends, not when its caller times out, cancels or disconnects. */
 @Tag("long")
 class CallerGivesUpTest {
 
@@ -100,11 +100,14 @@ class CallerGivesUpTest {
                 Named.of("Mono", (orders, work) -> orders.mono(work).toFuture()),
                 Named.of(
                         "Mono, two guards",
-                        (orders, work) -> orders.monoWithBoth(work).toFuture()),
-                Named.of(
-                        "Flux",
-                        (orders, work) ->
-                                orders.flux(Mono.fromFuture(work).flux()).last().toFuture()));
+                        (orders, work) -> orders.monoWithBoth(work).toFuture()));
+    }
+
+    static Stream<Named<Call>> fluxCall() {
+        return Stream.of(Named.of(
+                "Flux",
+                (orders, work) ->
+                        orders.flux(Mono.fromFuture(work).flux()).last().toFuture()));
     }
 
     private CompletableFuture<String> begin(Call call) {
@@ -149,7 +152,7 @@ class CallerGivesUpTest {
     }
 
     @ParameterizedTest
-    @MethodSource("calls")
+    @MethodSource({"calls", "fluxCall"})
     void theReleaseBeginsBeforeTheCallerGetsTheResult(Call call) {
         CompletableFuture<String> seen = begin(call).thenApply(value -> value + ", held: " + isHeld());
         work.complete("done");
@@ -157,7 +160,7 @@ class CallerGivesUpTest {
     }
 
     @ParameterizedTest
-    @MethodSource("calls")
+    @MethodSource({"calls", "fluxCall"})
     void theCallerGetsTheFailure(Call call) {
         CompletableFuture<String> result = begin(call);
         work.completeExceptionally(new IllegalStateException("no stock"));
@@ -178,13 +181,12 @@ class CallerGivesUpTest {
     }
 
     @Test
-    void anInfiniteFluxIsCancelledAtItsNextElement() {
+    void anIdleFluxIsCancelledAndReleasedAtOnce() {
         Sinks.Many<String> events = Sinks.many().multicast().directBestEffort();
         Disposable subscription = orders.flux(events.asFlux()).subscribe();
         Awaitility.await().until(() -> events.currentSubscriberCount() == 1);
         subscription.dispose();
-        assertHeldUntil(
-                () -> assertThat(events.tryEmitNext("heartbeat").isSuccess()).isTrue());
+        Awaitility.await().until(this::isFree);
         assertThat(events.currentSubscriberCount()).isZero();
     }
 

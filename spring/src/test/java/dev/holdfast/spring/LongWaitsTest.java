@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.Holdfast;
 import dev.holdfast.lock.LockLease;
+import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.lock.testing.VirtualTime;
+import dev.holdfast.testing.TestServer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -71,6 +74,27 @@ class LongWaitsTest {
             payment.join();
         }
         assertThat(client.running()).isEmpty();
+    }
+
+    @Test
+    void anOutageIsNotBlamedOnAHolder() {
+        try (TestServer server = TestServer.start();
+                Logs logs = Logs.of("dev.holdfast.spring")) {
+            GuardedClient offline = GuardedClient.of(server.holdfast(), time);
+            Demand demand = new Demand(
+                    offline, "charge", List.of(new Subject(Kind.SEMAPHORE, "gateway")), null, true, null, true);
+            server.outage(Duration.ofHours(1));
+            offline.log().waiting(demand);
+            time.advance(Duration.ofSeconds(11));
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> !logs.warnings().isEmpty());
+            assertThat(logs.warnings())
+                    .singleElement()
+                    .asString()
+                    .contains("may be free", "Redis")
+                    .doesNotContain("held by");
+        }
     }
 
     @Test

@@ -21,6 +21,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param adviceOrder Order of the locking advice relative to other aspects. By default 2147483547, which runs outside
  *     of transactions and caches.
  * @param failFast Whether startup fails if Redis is unreachable. If false, the client connects in the background.
+ * @param adviseReplays Whether the application's before and around advice runs before an idempotent request is replayed.
+ *     If false, only Spring Security's does.
  */
 @ConfigurationProperties(prefix = "holdfast", ignoreUnknownFields = false)
 record HoldfastProperties(
@@ -32,4 +34,5 @@ record HoldfastProperties(
         @DefaultValue("48h") Duration tokenMemory,
         @DefaultValue("3s") Duration commandTimeout,
         @Nullable Integer adviceOrder,
-        @DefaultValue("true") boolean failFast) {}
+        @DefaultValue("true") boolean failFast,
+        @DefaultValue("true") boolean adviseReplays) {}

@@ -10,16 +10,18 @@ import dev.holdfast.lock.HoldfastException;
 import dev.holdfast.lock.internal.Futures;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine of one request with a key, for both web stacks. What happens to the key follows from the handler's
- * invocation alone, never from the HTTP status.
+ * invocation.
  *
  * <pre>
  *  begin ─┬─> CLAIMED ──enter──> BEGUN <──enter, threw──> FAILED <──threw a rejection──┐
@@ -29,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link #end} stores the response in BEGUN, COMMITTING and COMMITTED, frees the key in CLAIMED and FAILED, and replaces the
  * response with a replay or a problem in INTERCEPTED.
+ *
+ * <p>A transaction that begins in FAILED is <i>late</i>: it is advice's, and usually records the failure. Its commit counts only
+ * if the advice goes on to return a success, since a fallback may have done the work instead.
  *
  * <p>The key is claimed before the invocation, because a synchronous method in WebFlux cannot wait for Redis. But a replay is
  * sent only to a caller who gets as far as {@link #enter}, past interceptors and method security.
@@ -51,6 +56,15 @@ final class Attempt {
     private final AtomicReference<State> state = new AtomicReference<>(State.CLAIMED);
     private final String fingerprint;
     private volatile Optional<StoredResponse> refusal = Optional.empty();
+
+    private final Set<Object> lateTransactions = ConcurrentHashMap.newKeySet();
+    private volatile boolean lateCommit;
+
+    /** Whether the latest run of the method has failed. */
+    private volatile boolean failed;
+
+    /** The name of the first transaction whose commit counts. */
+    private volatile String transactionName = "";
 
     /** The guard renews the claim until this completes. */
     private final CompletableFuture<String> outcome = new CompletableFuture<>();
@@ -121,8 +135,15 @@ final class Attempt {
         return state.get() == State.INTERCEPTED;
     }
 
+    /** Whether the response is an error that will be stored, so that a retry is of no use. */
+    boolean hasFailedAfterCommit() {
+        return failed && state.get() == State.COMMITTED;
+    }
+
     /** The method is about to run, or to run again for a retry advice. Returns whether it may. */
     boolean enter() {
+        failed = false;
+        lateTransactions.clear();
         State next = state.updateAndGet(now -> switch (now) {
             case CLAIMED, FAILED -> State.BEGUN;
             case REFUSED -> State.INTERCEPTED;
@@ -133,6 +154,7 @@ final class Attempt {
 
     /** The method threw, or its asynchronous result failed. */
     void threw(@Nullable Throwable failure) {
+        failed = true;
         state.updateAndGet(now -> switch (now) {
             case BEGUN -> State.FAILED;
             case COMMITTING -> Commits.isRejection(failure) ? State.FAILED : State.COMMITTED;
@@ -140,9 +162,23 @@ final class Attempt {
         });
     }
 
+    /** An exception has passed all advice. */
+    void notRecovered() {
+        lateCommit = false;
+    }
+
+    /** A transaction begins. The same object identifies it in {@link #committing}. */
+    void beginning(Object transaction) {
+        committed();
+        if (state.get() == State.FAILED) lateTransactions.add(transaction);
+    }
+
     /** A commit is about to be sent. It counts as made, unless the method fails with its rejection. */
-    void committing() {
-        state.updateAndGet(now -> now == State.BEGUN || now == State.FAILED ? State.COMMITTING : now);
+    void committing(Object transaction, @Nullable String name) {
+        if (lateTransactions.remove(transaction)) lateCommit = true;
+        else if (state.compareAndSet(State.BEGUN, State.COMMITTING)
+                || state.compareAndSet(State.FAILED, State.COMMITTING))
+            transactionName = name == null || name.isEmpty() ? "(unnamed)" : name;
     }
 
     /** A later exception says nothing about the last commit: that succeeded, or another transaction has begun. */
@@ -157,8 +193,10 @@ final class Attempt {
      */
     CompletableFuture<Optional<StoredResponse>> end(StoredResponse response) {
         return switch (state.getAndUpdate(now -> now == State.INTERCEPTED ? now : State.ENDED)) {
-            case BEGUN, COMMITTING, COMMITTED -> store(response);
-            case CLAIMED, FAILED -> release();
+            case BEGUN -> store(response);
+            case COMMITTING, COMMITTED -> failed ? storeError(response) : store(response);
+            case FAILED -> lateCommit && response.status() < 400 ? store(response) : release();
+            case CLAIMED -> release();
             case INTERCEPTED -> completedFuture(refusal);
             default -> completedFuture(Optional.empty());
         };
@@ -167,6 +205,16 @@ final class Attempt {
     private CompletableFuture<Optional<StoredResponse>> release() {
         outcome.completeExceptionally(new CancellationException("the method did not run, or threw"));
         return entry.handle((text, failure) -> Optional.empty());
+    }
+
+    private CompletableFuture<Optional<StoredResponse>> storeError(StoredResponse response) {
+        LOG.log(
+                Level.WARNING,
+                "An @Idempotent method failed, but the transaction {0} may have written: retries with this key get the same"
+                        + " response ({1}). If that transaction only reads, mark it @Transactional(readOnly = true).",
+                transactionName,
+                response.status());
+        return store(response.without("Retry-After"));
     }
 
     /** Completes with another instance's response if that was stored first, as after a long pause of this one. */

@@ -82,14 +82,14 @@ final class Commits implements BeanPostProcessor, SmartInitializingSingleton, Ao
         @Override
         public void beforeBegin(TransactionExecution transaction) {
             HandlerCall call = HandlerCall.current();
-            if (call != null) call.attempt().committed();
+            if (call != null) call.attempt().beginning(transaction);
         }
 
         @Override
         public void beforeCommit(TransactionExecution transaction) {
             HandlerCall call = HandlerCall.current();
             if (call != null && transaction.isNewTransaction() && !transaction.isReadOnly())
-                call.attempt().committing();
+                call.attempt().committing(transaction, transaction.getTransactionName());
         }
 
         @Override
@@ -128,14 +128,16 @@ final class Commits implements BeanPostProcessor, SmartInitializingSingleton, Ao
         }
 
         private static Attempt register(Attempt attempt, TransactionSynchronizationManager transaction) {
-            attempt.committed();
+            Object identity = new Object();
+            String name = transaction.getCurrentTransactionName();
+            attempt.beginning(identity);
             if (transaction.isSynchronizationActive()
                     && transaction.isActualTransactionActive()
                     && !transaction.isCurrentTransactionReadOnly())
                 transaction.registerSynchronization(new TransactionSynchronization() {
                     @Override
                     public Mono<Void> beforeCommit(boolean readOnly) {
-                        return Mono.fromRunnable(attempt::committing);
+                        return Mono.fromRunnable(() -> attempt.committing(identity, name));
                     }
 
                     @Override

@@ -91,7 +91,7 @@ final class FluxAdapter implements HandlerAdapter, AopInfrastructureBean {
 
     private Mono<HandlerResult> invoke(Attempt attempt, ServerWebExchange exchange, HandlerMethod handler) {
         if (StandIn.isPossible(handler))
-            return next(exchange, new StandIn(handler, new HandlerCall(attempt, handler.getMethod())))
+            return next(exchange, new StandIn(handler, handlers.call(attempt, handler.getMethod())))
                     .onErrorComplete(failure -> attempt.isIntercepted());
         if (!attempt.enter()) return Mono.empty();
         // Without a proxy the result tells what happened: it is the method's own, or that of an exception handler.

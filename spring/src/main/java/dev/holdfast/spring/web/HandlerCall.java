@@ -4,8 +4,12 @@ import java.lang.reflect.Method;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 
-/** One request's call of its handler method. Advice and transaction listeners find it on their thread. */
-record HandlerCall(Attempt attempt, Method method) {
+/**
+ * One request's call of its handler method. Advice and transaction listeners find it on their thread.
+ *
+ * @param adviseReplays whether the application's advice runs before a replay, or only Spring Security's
+ */
+record HandlerCall(Attempt attempt, Method method, boolean adviseReplays) {
 
     private static final ThreadLocal<HandlerCall> CURRENT = new ThreadLocal<>();
 

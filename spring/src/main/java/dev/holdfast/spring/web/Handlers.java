@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,6 +50,7 @@ final class Handlers implements SmartInitializingSingleton, AopInfrastructureBea
 
     private final ListableBeanFactory beans;
     private final Environment environment;
+    private final boolean adviseReplays;
     private final Map<Method, Optional<Terms>> terms = new ConcurrentHashMap<>();
     private final Supplier<Boolean> declared = SingletonSupplier.of(this::readAll);
 
@@ -58,6 +60,11 @@ final class Handlers implements SmartInitializingSingleton, AopInfrastructureBea
     Handlers(ListableBeanFactory beans, Environment environment) {
         this.beans = beans;
         this.environment = environment;
+        this.adviseReplays = environment.getProperty("holdfast.advise-replays", Boolean.class, true);
+    }
+
+    HandlerCall call(Attempt attempt, Method handler) {
+        return new HandlerCall(attempt, handler, adviseReplays);
     }
 
     /** Empty if the method is not {@link Idempotent}. */
@@ -84,13 +91,16 @@ final class Handlers implements SmartInitializingSingleton, AopInfrastructureBea
         IdempotencyOptions options = IdempotencyOptions.defaults()
                 .withTtl(duration(environment.resolveRequiredPlaceholders(found.keptFor())))
                 .withWaitLimit(Duration.ZERO);
-        Counters counters = beans.getBean(Holdfast.class).counters();
+        Holdfast holdfast = beans.getBean(Holdfast.class);
+        // Not before the first request, so that a test with a mock starts.
+        Supplier<Counters> counters = () -> Objects.requireNonNull(
+                holdfast.counters(), "@Idempotent cannot run on a mock of Holdfast: use Holdfast.inMemory()");
         used = true;
         return new Terms(
                 found.required(),
                 application(),
                 new KeyScope(environment.resolveRequiredPlaceholders(found.scope()), beans),
-                IdempotencyGuard.on(counters, Codec.text(), options),
+                SingletonSupplier.of(() -> IdempotencyGuard.on(counters.get(), Codec.text(), options)),
                 counters);
     }
 

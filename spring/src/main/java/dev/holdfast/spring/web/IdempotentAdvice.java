@@ -1,26 +1,21 @@
 package dev.holdfast.spring.web;
 
 import dev.holdfast.spring.Idempotent;
-import java.lang.reflect.Method;
-import java.util.ArrayList;
-import java.util.List;
 import org.aopalliance.intercept.MethodInterceptor;
-import org.jspecify.annotations.Nullable;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.Pointcut;
 import org.springframework.aop.PointcutAdvisor;
 import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopInfrastructureBean;
-import org.springframework.aop.framework.ReflectiveMethodInvocation;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.beans.factory.config.SmartInstantiationAwareBeanPostProcessor;
 
 /**
- * Adds advice to the proxy that an idempotent controller has anyway. The first advice in the chain shows a replay to Spring
- * Security only, and the last reports how the method ended. An order could not do that: {@code @Async} and {@code @Retryable}
+ * Adds advice to the proxy that an idempotent controller has anyway. The first advice in the chain diverts a replay to
+ * {@link ReplayChecks}, and the last reports how the method ended. An order could not do that: {@code @Async} and {@code @Retryable}
  * put their advice first, and aspects may come before Spring Security.
  *
  * <p>No bean gets a proxy from here. That would break final and private methods, and wrap undeclared checked exceptions.
@@ -34,9 +29,15 @@ final class IdempotentAdvice implements SmartInstantiationAwareBeanPostProcessor
         HandlerCall call = HandlerCall.current();
         if (call == null || !call.isOf(invocation.getMethod(), invocation.getThis())) return invocation.proceed();
         ProxyMethodInvocation chain = (ProxyMethodInvocation) invocation;
-        if (call.attempt().isRefused()) return replay(call, chain.getProxy(), chain.getMethod(), chain.getArguments());
+        if (call.attempt().isRefused())
+            return ReplayChecks.run(call, chain.getProxy(), chain.getMethod(), chain.getArguments());
         chain.setUserAttribute(CALL, call);
-        return invocation.proceed();
+        try {
+            return invocation.proceed();
+        } catch (Throwable e) {
+            call.attempt().notRecovered();
+            throw e;
+        }
     };
 
     private static final MethodInterceptor OUTCOME =
@@ -75,21 +76,7 @@ final class IdempotentAdvice implements SmartInstantiationAwareBeanPostProcessor
         return advisor.getAdvice().getClass().getName().startsWith(prefix);
     }
 
-    private static Pointcut pointcut(Advisor advisor) {
+    static Pointcut pointcut(Advisor advisor) {
         return advisor instanceof PointcutAdvisor some ? some.getPointcut() : Pointcut.TRUE;
-    }
-
-    /** Runs a chain of Spring Security's advice alone. The refused attempt ends it before the method. */
-    static @Nullable Object replay(HandlerCall call, Object bean, Method method, @Nullable Object[] arguments)
-            throws Throwable {
-        List<Object> chain = new ArrayList<>();
-        Object target = bean;
-        for (; target instanceof Advised proxy; target = proxy.getTargetSource().getTarget())
-            for (Advisor advisor : proxy.getAdvisors())
-                if (isOf(advisor, "org.springframework.security.")
-                        && pointcut(advisor).getMethodMatcher().matches(method, AopUtils.getTargetClass(proxy)))
-                    chain.add(advisor.getAdvice());
-        chain.add((MethodInterceptor) checked -> call.run(checked::proceed));
-        return new ReflectiveMethodInvocation(bean, target, method, arguments, null, chain) {}.proceed();
     }
 }

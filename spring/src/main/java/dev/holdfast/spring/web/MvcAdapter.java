@@ -107,7 +107,7 @@ final class MvcAdapter implements HandlerAdapter, SmartInitializingSingleton, Ao
         if (body == null) return refuse(Problem.TOO_LARGE, response);
         Attempt attempt = Futures.join(terms.begin(key, describe(request), body));
         recorded.response().record(attempt);
-        HandlerCall call = new HandlerCall(attempt, method.getMethod());
+        HandlerCall call = handlers.call(attempt, method.getMethod());
         request.setAttribute(CALL, call);
         try {
             boolean intercepted = StandIn.isPossible(method);

@@ -46,6 +46,8 @@ final class RecordedFluxResponse extends ServerHttpResponseDecorator {
 
     private final AtomicReference<@Nullable HttpStatusCode> detachedStatus = new AtomicReference<>();
 
+    private final HttpHeaders discardedHeaders = new HttpHeaders();
+
     RecordedFluxResponse(ServerHttpResponse response) {
         super(response);
     }
@@ -71,6 +73,9 @@ final class RecordedFluxResponse extends ServerHttpResponseDecorator {
 
     @Override
     public HttpHeaders getHeaders() {
+        // Advice and exception handlers cannot add to a replay.
+        Attempt begun = attempt;
+        if (begun != null && begun.isIntercepted()) return discardedHeaders;
         return Objects.requireNonNullElseGet(detachedHeaders, super::getHeaders);
     }
 
@@ -158,7 +163,15 @@ final class RecordedFluxResponse extends ServerHttpResponseDecorator {
     private Mono<Optional<StoredResponse>> end(StoredResponse own) {
         Attempt begun = attempt;
         attempt = null;
+        if (begun != null && begun.hasFailedAfterCommit() && !isCommitted())
+            beforeCommit(() -> Mono.fromRunnable(this::removeRetryAfter));
         return begun == null ? Mono.just(Optional.empty()) : Mono.fromFuture(begun.end(own), true);
+    }
+
+    private void removeRetryAfter() {
+        HttpHeaders headers = super.getHeaders();
+        // HttpHeaders.remove has another signature in Spring 6.
+        if (headers.getFirst(HttpHeaders.RETRY_AFTER) != null) headers.put(HttpHeaders.RETRY_AFTER, List.of());
     }
 
     private Mono<Void> toClient(Supplier<Mono<Void>> write) {

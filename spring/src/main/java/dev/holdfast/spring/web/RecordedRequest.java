@@ -36,6 +36,7 @@ import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.ModelAttribute;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.method.HandlerMethod;
+import org.springframework.web.multipart.MultipartFile;
 import org.springframework.web.multipart.MultipartHttpServletRequest;
 import org.springframework.web.util.WebUtils;
 
@@ -83,7 +84,7 @@ final class RecordedRequest extends HttpServletRequestWrapper {
         if (multipart != null) {
             // Resolves lazy parts with Spring's exceptions, which tell the client of the application's size limits.
             Objects.requireNonNull(multipart.getMultiFileMap());
-            return ofParts();
+            return ofParts(multipart);
         }
         if (getContentLengthLong() > Fingerprint.MAX_BODY) return null;
         boolean isForm = type.startsWith(MediaType.APPLICATION_FORM_URLENCODED_VALUE);
@@ -116,19 +117,30 @@ final class RecordedRequest extends HttpServletRequestWrapper {
                                 .noneMatch(parameter.getParameterType().getName()::startsWith));
     }
 
-    private Fingerprint ofParts() throws IOException, ServletException {
+    private Fingerprint ofParts(MultipartHttpServletRequest multipart) throws IOException, ServletException {
         Map<String, List<String>> parts = new TreeMap<>();
         StringBuilder legacy = new StringBuilder(legacyFields());
         for (Part part : getParts()) {
-            MessageDigest content = Fingerprint.sha256();
-            try (InputStream input = new DigestInputStream(part.getInputStream(), content)) {
-                input.transferTo(OutputStream.nullOutputStream());
-            }
             String file = part.getSubmittedFileName();
-            parts.computeIfAbsent(part.getName(), name -> new ArrayList<>()).add(Fingerprint.hex(content) + file);
+            parts.computeIfAbsent(part.getName(), name -> new ArrayList<>())
+                    .add(digestOf(part.getInputStream()) + file);
             if (file != null) legacy.append(part.getName() + ' ' + file + ' ' + part.getSize() + '\n');
         }
+        // MockMvc's files are not parts.
+        if (parts.isEmpty())
+            for (List<MultipartFile> files : multipart.getMultiFileMap().values())
+                for (MultipartFile file : files)
+                    parts.computeIfAbsent(file.getName(), name -> new ArrayList<>())
+                            .add(digestOf(file.getInputStream()) + file.getOriginalFilename());
         return new Fingerprint(Fingerprint.ofFields(parts), Fingerprint.digest(legacy.toString()));
+    }
+
+    private static String digestOf(InputStream upload) throws IOException {
+        MessageDigest content = Fingerprint.sha256();
+        try (InputStream input = new DigestInputStream(upload, content)) {
+            input.transferTo(OutputStream.nullOutputStream());
+        }
+        return Fingerprint.hex(content);
     }
 
     private String fields() {
@@ -209,8 +221,10 @@ final class RecordedRequest extends HttpServletRequestWrapper {
     }
 
     @Override
-    public AsyncContext getAsyncContext() {
-        return Objects.requireNonNullElseGet(async, super::getAsyncContext);
+    public @Nullable AsyncContext getAsyncContext() {
+        // MockMvc calls this for every request, and expects null for a synchronous one.
+        AsyncContext lasting = async;
+        return lasting != null ? lasting : super.getAsyncContext();
     }
 
     private final class Body extends ServletInputStream {

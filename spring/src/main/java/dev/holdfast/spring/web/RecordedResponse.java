@@ -131,6 +131,68 @@ final class RecordedResponse extends HttpServletResponseWrapper {
         return mode == Mode.HOLDING && Objects.requireNonNull(attempt).isIntercepted();
     }
 
+    /** Advice and exception handlers cannot add to a replay, nor invite the retry of a stored error. */
+    private boolean accepts(String header) {
+        Attempt begun = attempt;
+        return !isReplaced()
+                && !(begun != null && begun.hasFailedAfterCommit() && "Retry-After".equalsIgnoreCase(header));
+    }
+
+    @Override
+    public void setHeader(String name, @Nullable String value) {
+        if (accepts(name)) super.setHeader(name, value);
+    }
+
+    @Override
+    public void addHeader(String name, @Nullable String value) {
+        if (accepts(name)) super.addHeader(name, value);
+    }
+
+    @Override
+    public void setIntHeader(String name, int value) {
+        if (accepts(name)) super.setIntHeader(name, value);
+    }
+
+    @Override
+    public void addIntHeader(String name, int value) {
+        if (accepts(name)) super.addIntHeader(name, value);
+    }
+
+    @Override
+    public void setDateHeader(String name, long value) {
+        if (accepts(name)) super.setDateHeader(name, value);
+    }
+
+    @Override
+    public void addDateHeader(String name, long value) {
+        if (accepts(name)) super.addDateHeader(name, value);
+    }
+
+    @Override
+    public void setContentType(@Nullable String type) {
+        if (!isReplaced()) super.setContentType(type);
+    }
+
+    @Override
+    public void setCharacterEncoding(@Nullable String charset) {
+        if (!isReplaced()) super.setCharacterEncoding(charset);
+    }
+
+    @Override
+    public void setContentLength(int length) {
+        if (!isReplaced()) super.setContentLength(length);
+    }
+
+    @Override
+    public void setContentLengthLong(long length) {
+        if (!isReplaced()) super.setContentLengthLong(length);
+    }
+
+    @Override
+    public void sendRedirect(String location) throws IOException {
+        if (!isReplaced()) super.sendRedirect(location);
+    }
+
     @Override
     public void sendError(int status) throws IOException {
         if (beginErrorPage()) super.sendError(status);

@@ -85,7 +85,7 @@ final class StandIn extends HandlerMethod {
         InvocationHandler forward = (self, method, arguments) -> {
             HandlerCall.Step<Object, Throwable> invocation = () -> invoke(bean, method, arguments);
             if (!call.isOf(method, bean)) return invocation.run();
-            if (call.attempt().isRefused()) return IdempotentAdvice.replay(call, bean, method, arguments);
+            if (call.attempt().isRefused()) return ReplayChecks.run(call, bean, method, arguments);
             return IdempotentAdvice.isOn(bean) ? call.asCurrent(invocation) : call.run(invocation);
         };
         Class<?> type = ClassUtils.getUserClass(bean);

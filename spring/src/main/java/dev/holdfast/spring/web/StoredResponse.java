@@ -57,6 +57,15 @@ record StoredResponse(int status, List<Header> headers, String body) {
         return HEADER_NAME.matcher(name).matches() && !NOT_STORED.contains(name.toLowerCase(Locale.ROOT));
     }
 
+    StoredResponse without(String header) {
+        return new StoredResponse(
+                status,
+                headers.stream()
+                        .filter(each -> !each.name.equalsIgnoreCase(header))
+                        .toList(),
+                body);
+    }
+
     byte[] content() {
         return Base64.getDecoder().decode(body);
     }

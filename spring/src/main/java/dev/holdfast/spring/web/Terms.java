@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 
@@ -19,7 +20,12 @@ import org.springframework.http.HttpHeaders;
  *
  * @param application keeps the keys of applications on one Redis apart
  */
-record Terms(boolean required, String application, KeyScope scope, IdempotencyGuard<String> guard, Counters counters) {
+record Terms(
+        boolean required,
+        String application,
+        KeyScope scope,
+        Supplier<IdempotencyGuard<String>> guard,
+        Supplier<Counters> counters) {
 
     /**
      * What both web stacks know of a request.
@@ -47,16 +53,16 @@ record Terms(boolean required, String application, KeyScope scope, IdempotencyGu
         String query = Fingerprint.ofFields(Fingerprint.fields(request.query(), StandardCharsets.ISO_8859_1));
         String fingerprint = Fingerprint.ofAll(List.of(query, body.value()));
         return Attempt.begin(
-                guard, "http:scoped:" + name, fingerprint, () -> unscoped("http:" + legacyName, body.legacy()));
+                guard.get(), "http:scoped:" + name, fingerprint, () -> unscoped("http:" + legacyName, body.legacy()));
     }
 
     /** Asks the store, because the guard's lookup does not show a claim. A copy may be another application's or scope's. */
     private CompletionStage<Optional<StoredResponse>> unscoped(String key, String fingerprint) {
-        Steps steps = counters.steps();
+        Steps steps = counters.get().steps();
         return steps.async(
                 steps.repeatable(
                         "idempotency key \"" + key + '"',
-                        () -> counters.store().claims().look(key)),
+                        () -> counters.get().store().claims().look(key)),
                 reply -> {
                     if (reply instanceof ClaimStore.Busy) return Optional.of(Problem.RUNNING.response());
                     return reply instanceof ClaimStore.Finished entry && !StoredResponse.isCopy(entry.result())

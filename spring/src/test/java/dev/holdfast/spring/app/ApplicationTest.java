@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.holdfast.Holdfast;
 import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.spi.Kind;
+import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.redis.testing.RedisServer;
 import dev.holdfast.spring.BusyException;
 import dev.holdfast.spring.LockTemplate;
@@ -58,6 +59,7 @@ class ApplicationTest {
 
     private static ConfigurableApplicationContext one;
     private static ConfigurableApplicationContext two;
+    private static Logs logs;
 
     @BeforeAll
     static void start() throws ClassNotFoundException {
@@ -69,9 +71,13 @@ class ApplicationTest {
                         : "org.springframework.boot.reactor.netty.NettyReactiveWebServerFactory");
         two = run(
                 new SpringApplication(Shop.class, netty),
+                // This instance has plain JDBC transactions, and the first has JPA's.
+                "--spring.autoconfigure.exclude=org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration,"
+                        + "org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration",
                 "--spring.main.web-application-type=reactive",
                 "--management.endpoint.holdfast.access=unrestricted",
                 "--management.health.defaults.enabled=false");
+        logs = Logs.of("dev.holdfast.spring");
     }
 
     private static ConfigurableApplicationContext run(SpringApplication application, String... more) {
@@ -81,6 +87,7 @@ class ApplicationTest {
                 "--server.shutdown=graceful",
                 "--spring.application.name=shop",
                 "--spring.main.banner-mode=off",
+                "--spring.data.jpa.repositories.enabled=false",
                 "--spring.jmx.enabled=false",
                 "--spring.data.redis.host=" + SERVER.host(),
                 "--spring.data.redis.port=" + SERVER.port(),
@@ -98,6 +105,7 @@ class ApplicationTest {
 
     @AfterAll
     static void stop() {
+        logs.close();
         two.close();
         one.close();
     }
@@ -154,6 +162,21 @@ class ApplicationTest {
     @Test
     void runsOnTheExpectedVersionOfSpringBoot() {
         assertThat(SpringBootVersion.getVersion()).startsWith(System.getProperty("holdfast.spring-boot", "4."));
+    }
+
+    @Test
+    @Order(0) // before another test causes the warning
+    void aLockInsideAnOpenInViewEntityManagerIsReportedOnce() {
+        Ledger ledger = one.getBean(Ledger.class);
+        ledger.book("no-view", () -> ledger.book("in-a-transaction", () -> {}));
+        assertThat(status(one, "/gateway")).isEqualTo(200);
+        assertThat(logs.warnings()).noneMatch(line -> line.contains("open-in-view"));
+        for (int i = 0; i < 2; i++) assertThat(status(one, "/alone")).isEqualTo(200);
+        assertThat(logs.warnings())
+                .filteredOn(line -> line.contains("open-in-view"))
+                .singleElement()
+                .asString()
+                .contains("Payments.alone");
     }
 
     @Test
@@ -237,7 +260,7 @@ class ApplicationTest {
     }
 
     @OnEachStack
-    void aPaymentIsMadeOnceAndOnlySpringSecuritySeesItsReplay(Stack stack) {
+    void aPaymentIsMadeOnceAndOnlyAdviceThatCanRefuseSeesItsReplay(Stack stack) {
         String account = "once-" + stack;
         String path = "/payments/" + account;
         Audit audit = stack.bean(Audit.class);
@@ -253,6 +276,14 @@ class ApplicationTest {
             assertThat(replay.body()).isEqualTo("payment 1");
             assertThat(replay.headers().firstValue("Idempotent-Replayed")).contains("true");
         }
+        assertThat(audit.seen).containsExactly("pay", "after", "pay");
+        audit.loggedOut = true;
+        try {
+            assertThat(request(stack.instance(), "POST", path).join().statusCode())
+                    .isEqualTo(401);
+        } finally {
+            audit.loggedOut = false;
+        }
         audit.blocked = true;
         try {
             assertThat(request(stack.instance(), "POST", path).join().statusCode())
@@ -261,7 +292,6 @@ class ApplicationTest {
             audit.blocked = false;
         }
         assertThat(stack.bean(Ledger.class).entries(account)).isOne();
-        assertThat(audit.seen).containsExactly("pay");
         assertThat(get(stack.instance(), "circuitbreakerevents/payments")).isEqualTo(breaker);
     }
 

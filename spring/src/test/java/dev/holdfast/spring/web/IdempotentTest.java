@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.holdfast.Holdfast;
 import dev.holdfast.counter.Codec;
 import dev.holdfast.counter.idempotency.IdempotencyGuard;
+import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.testing.TestServer;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -64,6 +66,8 @@ class IdempotentTest {
             "org.springframework.boot.actuate.autoconfigure.security.servlet.ManagementWebSecurityAutoConfiguration",
             "org.springframework.boot.actuate.autoconfigure.security.reactive.ReactiveManagementWebSecurityAutoConfiguration");
 
+    private static final String JPA = "org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration";
+
     private static TestServer redis;
     private static ConfigurableApplicationContext application;
     private static ConfigurableApplicationContext bank;
@@ -89,6 +93,7 @@ class IdempotentTest {
             context.registerBean(Holdfast.class, redis::anotherProcess);
             if (stack.equals("reactive")) context.registerBean(netty());
         });
+        if (name.equals("bank")) shop.setDefaultProperties(Map.of("holdfast.advise-replays", "false"));
         return shop.run(
                 "--server.port=0",
                 "--server.address=127.0.0.1",
@@ -96,7 +101,8 @@ class IdempotentTest {
                 "--server.shutdown=immediate",
                 "--spring.main.banner-mode=off",
                 // On Spring Boot 3 these are on the class path, and would require a login.
-                "--spring.autoconfigure.exclude=" + String.join(",", SECURITY),
+                "--spring.autoconfigure.exclude=" + String.join(",", SECURITY) + "," + JPA,
+                "--spring.data.jpa.repositories.enabled=false",
                 "--spring.application.name=" + name,
                 "--spring.servlet.multipart.max-file-size=1KB",
                 "--spring.webflux.multipart.max-parts=2",
@@ -256,6 +262,7 @@ class IdempotentTest {
                 "/after-commit",
                 "/checked",
                 "/checked-mono",
+                "/recorded/mono?checked=true",
                 "/booked",
                 "/booked-mono",
                 "/booked-twice",
@@ -272,6 +279,42 @@ class IdempotentTest {
     void aCommitWithAnUnknownOutcomeDoesNotFreeTheKey(String path) throws Exception {
         assertThat(post(path, "").statusCode()).isEqualTo(500);
         assertProblem(post(path, ""), 500);
+        assertThat(runs()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"wrap", "error", "handled", "mono"})
+    void aTransactionThatRecordsTheFailureLeavesTheKeyFree(String how) throws Exception {
+        assertThat(post("/recorded/" + how, "").body()).isNotEqualTo("done");
+        assertThat(post("/recorded/" + how, "").body()).isEqualTo("done");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"fallback", "proceed", "retry"})
+    void adviceThatCommitsAndReturnsASuccessIsReplayed(String how) throws Exception {
+        HttpResponse<String> first = post("/recorded/" + how, "");
+        assertReplays(post("/recorded/" + how, ""), first);
+    }
+
+    @Test
+    void commitsCountAgainWhenRetryAdviceReentersTheMethod() throws Exception {
+        assertThat(post("/second-run-books/retry", "").statusCode()).isEqualTo(500);
+        assertProblem(post("/second-run-books/retry", ""), 500);
+        assertThat(runs()).isEqualTo(2);
+    }
+
+    @Test
+    void aStoredErrorIsLoggedAndInvitesNoRetry() throws Exception {
+        try (Logs logs = Logs.of("dev.holdfast.spring")) {
+            assertThat(post("/throttled?write=false", "").headers().firstValue("Retry-After"))
+                    .hasValue("3");
+            for (int i = 0; i < 2; i++) {
+                HttpResponse<String> error = post("/throttled?write=true", "");
+                assertProblem(error, 429);
+                assertThat(error.headers().firstValue("Retry-After")).isEmpty();
+            }
+            assertThat(logs.warnings()).singleElement().asString().contains("Ledger.book", "readOnly = true");
+        }
         assertThat(runs()).isEqualTo(1);
     }
 
@@ -431,10 +474,29 @@ class IdempotentTest {
     }
 
     @Test
-    void noAspectSeesAReplay() throws Exception {
+    void theApplicationsAdviceRunsBeforeAReplay() throws Exception {
         HttpResponse<String> first = post("/audited", "", "X-Role", "PAYER");
         assertReplays(post("/audited", "", "X-Role", "PAYER"), first);
+        assertThat(Shop.RUNS).containsEntry("audit " + name, 2);
+    }
+
+    @Test
+    void withoutAdviseReplaysOnlySpringSecurityRuns() throws Exception {
+        URI there = URI.create("http://127.0.0.1:" + port(bank) + "/audited/" + name);
+        HttpRequest.Builder request = keyed("/audited", "", "X-Role", "PAYER").uri(there);
+        HttpResponse<String> first = send(request);
+        assertReplays(send(request), first);
+        assertThat(send(request.setHeader("X-Role", "GUEST")).statusCode()).isEqualTo(403);
         assertThat(Shop.RUNS).containsEntry("audit " + name, 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"fallback", "wrap", "handled", "proceed", "retry", "write", "later"})
+    void adviceThatCatchesEverythingNeitherChangesAReplayNorRunsTheMethod(String how) throws Exception {
+        HttpResponse<String> first = post("/caught/" + how, "");
+        assertReplays(post("/caught/" + how, ""), first);
+        assertThat(first.body()).isEqualTo("receipt 1");
+        assertThat(runs()).isEqualTo(1);
     }
 
     @Test

@@ -38,6 +38,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplicat
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Primary;
 import org.springframework.context.annotation.Role;
 import org.springframework.context.annotation.Scope;
@@ -103,6 +104,7 @@ import reactor.core.publisher.Mono;
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 @EnableTransactionManagement
+@Import(Intrusive.class)
 class Shop {
 
     static final Map<String, Integer> RUNS = new ConcurrentHashMap<>();
@@ -174,7 +176,7 @@ class Shop {
                 (MethodInterceptor) MethodInvocation::proceed);
     }
 
-    private static Advisor aspect(String methods, int order, MethodInterceptor advice) {
+    static Advisor aspect(String methods, int order, MethodInterceptor advice) {
         NameMatchMethodPointcutAdvisor advisor = new NameMatchMethodPointcutAdvisor(advice);
         advisor.setMappedName(methods);
         advisor.setOrder(order);

@@ -18,7 +18,7 @@ class StandInTest {
     void aSuspendingFunctionGetsTheContinuationOfItsCaller() throws Exception {
         Controller target = new Controller();
         HandlerMethod handler = new HandlerMethod(target, Controller.class.getDeclaredMethod("pay"));
-        HandlerCall call = new HandlerCall(Attempt.refused(Problem.RUNNING), handler.getMethod());
+        HandlerCall call = new HandlerCall(Attempt.refused(Problem.RUNNING), handler.getMethod(), true);
         Controller proxy = (Controller) new StandIn(handler, call).getBean();
         Caller caller = new Caller();
 
