@@ -55,6 +55,7 @@ final class MetricsPage {
               rules. Beyond %1$d groups (`withMostGroups`), new ones count as `%2$s`, which is logged once.
             - Behind `lock:`, `locks:`, ShedLock's prefix or a registry key, the next word is the group (`order` for `lock:order:42`), for up to half
               of the groups. Names with a digit and no colon (`order-42`, UUIDs) get a fifth, but at least 20. Prefer `user:alice` to `user-alice`.
+              A segment with `@` is never a group.
             - **Timers** publish a maximum and twelve buckets from 100 µs to 30 s; `withObjectives` and `withPercentileHistogram` change those.
             - **Gauges** are computed on each scrape and cover this process only. An `Inspector` shows the holders and waiters of all processes.
             """.formatted(
