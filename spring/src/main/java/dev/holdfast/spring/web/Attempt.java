@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -167,10 +168,14 @@ final class Attempt {
         lateCommit = false;
     }
 
-    /** A transaction begins. The same object identifies it in {@link #committing}. */
-    void beginning(Object transaction) {
+    /**
+     * A transaction begins. The same object identifies it in {@link #committing}.
+     *
+     * @param inMethod whether the method runs again without {@link #enter}; evaluated only after a failure
+     */
+    void beginning(Object transaction, BooleanSupplier inMethod) {
         committed();
-        if (state.get() == State.FAILED) lateTransactions.add(transaction);
+        if (state.get() == State.FAILED && !inMethod.getAsBoolean()) lateTransactions.add(transaction);
     }
 
     /** A commit is about to be sent. It counts as made, unless the method fails with its rejection. */

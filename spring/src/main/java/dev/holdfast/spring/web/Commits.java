@@ -82,7 +82,7 @@ final class Commits implements BeanPostProcessor, SmartInitializingSingleton, Ao
         @Override
         public void beforeBegin(TransactionExecution transaction) {
             HandlerCall call = HandlerCall.current();
-            if (call != null) call.attempt().beginning(transaction);
+            if (call != null) call.attempt().beginning(transaction, call::isOnStack);
         }
 
         @Override
@@ -130,7 +130,7 @@ final class Commits implements BeanPostProcessor, SmartInitializingSingleton, Ao
         private static Attempt register(Attempt attempt, TransactionSynchronizationManager transaction) {
             Object identity = new Object();
             String name = transaction.getCurrentTransactionName();
-            attempt.beginning(identity);
+            attempt.beginning(identity, () -> false);
             if (transaction.isSynchronizationActive()
                     && transaction.isActualTransactionActive()
                     && !transaction.isCurrentTransactionReadOnly())

@@ -1,8 +1,10 @@
 package dev.holdfast.spring.web;
 
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.cglib.proxy.Factory;
 
 /**
  * One request's call of its handler method. Advice and transaction listeners find it on their thread.
@@ -36,6 +38,15 @@ record HandlerCall(Attempt attempt, Method method, boolean adviseReplays) {
     boolean isOf(Method called, @Nullable Object target) {
         Class<?> type = target == null ? null : AopUtils.getTargetClass(target);
         return AopUtils.getMostSpecificMethod(called, type).equals(AopUtils.getMostSpecificMethod(method, type));
+    }
+
+    /** Whether this thread is inside the method. An interceptor that proceeds twice gets there past all later advice. */
+    boolean isOnStack() {
+        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+                .walk(frames -> frames.filter(frame -> frame.getMethodName().equals(method.getName()))
+                        .map(StackWalker.StackFrame::getDeclaringClass)
+                        .filter(type -> !Proxy.isProxyClass(type) && !Factory.class.isAssignableFrom(type))
+                        .anyMatch(method.getDeclaringClass()::isAssignableFrom));
     }
 
     <T, E extends Throwable> @Nullable T asCurrent(Step<T, E> step) throws E {

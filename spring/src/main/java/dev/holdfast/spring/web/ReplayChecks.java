@@ -32,10 +32,15 @@ final class ReplayChecks extends ReflectiveMethodInvocation {
             IdempotentAdvice.class.getName(),
             Commits.class.getName());
 
+    /** By name, because Reactor is optional. */
+    private static final List<String> REACTIVE = List.of("reactor.core.publisher.Mono", "reactor.core.publisher.Flux");
+
     private final Attempt attempt;
+    private final @Nullable ReactiveAdmission admission;
 
     private ReplayChecks(
             Attempt attempt,
+            @Nullable ReactiveAdmission admission,
             Object proxy,
             Object target,
             Method method,
@@ -43,6 +48,7 @@ final class ReplayChecks extends ReflectiveMethodInvocation {
             List<Object> chain) {
         super(proxy, target, method, arguments, target.getClass(), chain);
         this.attempt = attempt;
+        this.admission = admission;
     }
 
     /**
@@ -54,16 +60,24 @@ final class ReplayChecks extends ReflectiveMethodInvocation {
             throws Throwable {
         List<Object> chain = new ArrayList<>();
         Object target = bean;
+        long security = 0;
         while (target instanceof Advised proxy) {
             // A scope's own advice may invoke the target without proceeding. Aspects are on that target's proxy.
             chain.addAll(checks(proxy, method, call.adviseReplays() && !(proxy instanceof ScopedObject)));
+            security += count(checks(proxy, method, false));
             Object inner = proxy.getTargetSource().getTarget();
             if (inner == null) break;
             target = inner;
         }
         Attempt attempt = call.attempt();
+        // Spring Security proceeds only after its check.
+        ReactiveAdmission admission = count(chain) > security
+                        && REACTIVE.contains(method.getReturnType().getName())
+                ? new ReactiveAdmission(attempt, method.getReturnType())
+                : null;
         try {
-            Object result = new ReplayChecks(attempt, bean, target, method, arguments, chain).proceed();
+            Object result = new ReplayChecks(attempt, admission, bean, target, method, arguments, chain).proceed();
+            if (admission != null) result = admission.untilAdmitted(result);
             if (!attempt.isIntercepted()) return result;
         } catch (Throwable e) {
             if (!attempt.isIntercepted()) throw e;
@@ -74,6 +88,7 @@ final class ReplayChecks extends ReflectiveMethodInvocation {
     /** Not a last interceptor, which advice that proceeds twice would skip. */
     @Override
     protected Object invokeJoinpoint() {
+        if (admission != null) return admission.placeholder();
         attempt.enter();
         throw new HandlerCall.Intercepted();
     }
@@ -97,6 +112,12 @@ final class ReplayChecks extends ReflectiveMethodInvocation {
                 checks.addAdvisor(new DefaultPointcutAdvisor(pointcut, new MethodBeforeAdviceInterceptor(before)));
         }
         return checks.getInterceptorsAndDynamicInterceptionAdvice(method, AopUtils.getTargetClass(proxy));
+    }
+
+    private static long count(List<Object> checks) {
+        return checks.stream()
+                .filter(each -> !(each instanceof ExposeInvocationInterceptor))
+                .count();
     }
 
     private static boolean canRefuse(Advice advice) {

@@ -296,10 +296,11 @@ class IdempotentTest {
         assertReplays(post("/recorded/" + how, ""), first);
     }
 
-    @Test
-    void commitsCountAgainWhenRetryAdviceReentersTheMethod() throws Exception {
-        assertThat(post("/second-run-books/retry", "").statusCode()).isEqualTo(500);
-        assertProblem(post("/second-run-books/retry", ""), 500);
+    @ParameterizedTest
+    @ValueSource(strings = {"retry", "proceed"})
+    void commitsCountAgainWhenRetryAdviceReentersTheMethod(String how) throws Exception {
+        assertThat(post("/second-run-books/" + how, "").statusCode()).isEqualTo(500);
+        assertProblem(post("/second-run-books/" + how, ""), 500);
         assertThat(runs()).isEqualTo(2);
     }
 
@@ -478,6 +479,17 @@ class IdempotentTest {
         HttpResponse<String> first = post("/audited", "", "X-Role", "PAYER");
         assertReplays(post("/audited", "", "X-Role", "PAYER"), first);
         assertThat(Shop.RUNS).containsEntry("audit " + name, 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/login/mono", "/login/flux", "/login/events"})
+    void reactiveAdviceThatProceedsBeforeItsCheckRefusesAReplay(String path) throws Exception {
+        HttpResponse<String> first = post(path, "", "X-Role", "PAYER");
+        assertThat(first.body()).contains("receipt 1");
+        assertReplays(settled(() -> post(path, "", "X-Role", "PAYER")), first);
+        assertThat(post(path, "", "X-Role", "GUEST").statusCode()).isEqualTo(401);
+        assertThat(runs()).isEqualTo(1);
+        assertThat(Shop.RUNS).doesNotContainKey("failure " + name);
     }
 
     @Test

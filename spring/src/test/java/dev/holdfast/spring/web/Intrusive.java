@@ -14,15 +14,19 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.Ordered;
+import org.springframework.http.HttpStatus;
 import org.springframework.http.ResponseEntity;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
+import org.springframework.web.server.ResponseStatusException;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Handlers of {@link Shop} whose advice catches, retries, or commits after a failure. */
@@ -98,6 +102,41 @@ class Intrusive {
                 Ordered.LOWEST_PRECEDENCE,
                 call -> ((Mono<?>) call.proceed())
                         .onErrorResume(e -> ledger.getObject().bookMono("audit").then(Mono.error(e))));
+    }
+
+    /** Proceeds at once, but subscribes to the result only after its check. */
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static Advisor reactiveLogin() {
+        return around("membersOnly*", call -> {
+            Mono<Void> check = "PAYER".equals(call.getArguments()[1])
+                    ? Mono.empty()
+                    : Mono.error(new ResponseStatusException(HttpStatus.UNAUTHORIZED));
+            String failure = "failure " + call.getArguments()[0];
+            Object result = call.proceed();
+            return result instanceof Mono<?> mono
+                    ? check.then(mono.doOnError(e -> Shop.run(failure)).retry(2))
+                    : check.thenMany(
+                            ((Flux<?>) result).doOnError(e -> Shop.run(failure)).retry(2));
+        });
+    }
+
+    @PostMapping("/login/mono/{name}")
+    @Idempotent
+    Mono<String> membersOnlyMono(@PathVariable String name, @RequestHeader("X-Role") String role) {
+        return Mono.fromSupplier(() -> "receipt " + Shop.run(name));
+    }
+
+    @PostMapping("/login/flux/{name}")
+    @Idempotent
+    Flux<String> membersOnlyFlux(@PathVariable String name, @RequestHeader("X-Role") String role) {
+        return membersOnlyMono(name, role).flux();
+    }
+
+    @PostMapping(path = "/login/events/{name}", produces = "text/event-stream")
+    @Idempotent
+    Flux<String> membersOnlyEvents(@PathVariable String name, @RequestHeader("X-Role") String role) {
+        return membersOnlyFlux(name, role);
     }
 
     @ExceptionHandler(UnsupportedOperationException.class)
