@@ -13,6 +13,7 @@ import dev.holdfast.redis.internal.ErrorReply;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -100,11 +101,14 @@ final class DurableChange implements CounterStore {
                 });
     }
 
-    /** An ACL may allow only the counter's own key, and no other key shares the slot of a plain key with a stray brace. */
+    /**
+     * An ACL may allow only the counter's own key. On a cluster, no other key shares the slot of a plain key with a stray brace, and a
+     * slot that is being migrated takes no new key beside an old one.
+     */
     private static boolean refusesKeys(BackendUnavailableException refusal) {
         return refusal.getCause() instanceof ErrorReply reply
                 && (reply.kind() == ErrorReply.Kind.NO_PERMISSION
-                        || reply.code().equals("CROSSSLOT"));
+                        || Set.of("CROSSSLOT", "TRYAGAIN").contains(reply.code()));
     }
 
     /** Keeps the script's name, which is a metric tag, and its flags. */

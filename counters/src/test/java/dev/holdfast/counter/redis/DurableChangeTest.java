@@ -19,6 +19,7 @@ import dev.holdfast.redis.Script;
 import dev.holdfast.redis.Slots;
 import dev.holdfast.redis.Waited;
 import dev.holdfast.redis.testing.ClientLibrary;
+import dev.holdfast.redis.testing.ClusterServers;
 import dev.holdfast.redis.testing.RedisServer;
 import dev.holdfast.redis.testing.ReplicatedServers;
 import java.time.Duration;
@@ -139,6 +140,22 @@ class DurableChangeTest {
             await().atMost(GENEROUS)
                     .until(() -> primary.command("EVAL", "return #redis.call('KEYS', '*:wait-*')", "0")
                             .equals("1"));
+        }
+    }
+
+    @Test
+    void aChangeIsMadeWhileItsSlotIsMigrated() {
+        try (ClusterServers cluster = ClusterServers.start(2, 0);
+                ClientLibrary.Application application = ClientLibrary.chosen().openCluster(cluster.uri());
+                RedisTransport transport = application.transport();
+                Counters client = Counters.on(RedisCounterStore.over(transport))) {
+            client.counter("c").increment();
+            RedisServer target = cluster.servers().get(1 - cluster.servers().indexOf(cluster.primaryOf("c")));
+            cluster.beginMove(cluster.slotOf("c"), target);
+            AtomicCounter durable =
+                    client.counter("c", DURABLE.withDurability(Durability.replicas(1, Duration.ofMillis(1))));
+            assertThatThrownBy(durable::increment, "there is no replica").isInstanceOf(DurabilityException.class);
+            assertThat(durable.get()).isEqualTo(2);
         }
     }
 
