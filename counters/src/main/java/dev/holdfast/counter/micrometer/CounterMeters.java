@@ -1,7 +1,7 @@
 package dev.holdfast.counter.micrometer;
 
 import dev.holdfast.counter.CounterListener;
-import dev.holdfast.lock.internal.RegistryListener;
+import dev.holdfast.lock.internal.MeterTarget;
 import dev.holdfast.lock.micrometer.MeterOptions;
 import dev.holdfast.lock.micrometer.NameGroups;
 import dev.holdfast.lock.micrometer.NameTagger;
@@ -22,15 +22,19 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Safe for use by many threads.
  */
-@SuppressWarnings("exports") // the superclass has no public members
-public final class CounterMeters extends RegistryListener implements CounterListener {
+public final class CounterMeters implements CounterListener {
 
+    static {
+        MeterTarget.register(CounterMeters.class, meters -> meters.target);
+    }
+
+    private final MeterTarget target;
     private final NameGroups<CounterGroup> counters;
     private final NameGroups<Counter> limiters;
     private final NameGroups<Timer> streams;
 
     private CounterMeters(MeterRegistry registry, MeterOptions options) {
-        super(registry);
+        target = new MeterTarget(registry);
         NameTagger tagger = options.cappedTagger();
         counters = new NameGroups<>(tagger, group -> new CounterGroup(registry, options, group));
         limiters = new NameGroups<>(

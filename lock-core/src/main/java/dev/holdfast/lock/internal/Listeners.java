@@ -4,6 +4,7 @@ import java.lang.System.Logger.Level;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -35,8 +36,8 @@ public final class Listeners<L> {
     }
 
     /** Marks default meters, which are dropped when they are joined with other meters on the same registry. */
-    public static <L extends RegistryListener> L replaceable(L meters) {
-        meters.makeReplaceable();
+    public static <L> L replaceable(L meters) {
+        Objects.requireNonNull(MeterTarget.of(meters)).makeReplaceable();
         return meters;
     }
 
@@ -45,8 +46,7 @@ public final class Listeners<L> {
         Set<L> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         List<L> all = listeners.filter(seen::add).toList();
         return all.stream()
-                .filter(each -> !(each instanceof RegistryListener meters
-                        && all.stream().anyMatch(meters::isReplacedBy)))
+                .filter(each -> all.stream().noneMatch(other -> MeterTarget.replaces(other, each)))
                 .toList();
     }
 

@@ -8,7 +8,7 @@ import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.election.LeaderListener;
 import dev.holdfast.lock.fence.FenceListener;
-import dev.holdfast.lock.internal.RegistryListener;
+import dev.holdfast.lock.internal.MeterTarget;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Kind;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -28,16 +28,20 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Safe for use by many threads.
  */
-@SuppressWarnings("exports") // the superclass has no public members
-public final class LockMeters extends RegistryListener implements LockListener {
+public final class LockMeters implements LockListener {
 
+    static {
+        MeterTarget.register(LockMeters.class, meters -> meters.target);
+    }
+
+    private final MeterTarget target;
     private final List<NameGroups<LockGroup>> groups;
     private final FenceMeters gates;
     private final NameGroups<LeaderListener> elections;
     private final OccupancySnapshot snapshot;
 
     private LockMeters(MeterRegistry registry, MeterOptions options) {
-        super(registry);
+        target = new MeterTarget(registry);
         NameTagger tagger = options.cappedTagger();
         FenceMeters guarding = new FenceMeters(registry, options, tagger);
         this.gates = guarding;
