@@ -15,14 +15,15 @@ interface Application {
         ACQUIRE,
         /** Returns 1 if acquired, otherwise 0. */
         TRY_ACQUIRE,
-        /** Returns 0 if the lease had been lost, otherwise 1. */
+        /** Returns 0 if the lease had been lost, -1 if Redis did not reply, otherwise 1. */
         RELEASE,
         INCREMENT,
         GET
     }
 
-    /** Calls with the same {@code group} and {@code connection} share a client. */
-    record Call(String group, Connection connection, Operation operation, Primitive primitive, String name) {}
+    /** Calls with the same {@code group} and {@code connection} share a client. A durable primitive waits for {@code replicas}. */
+    record Call(
+            String group, Connection connection, Operation operation, Primitive primitive, String name, int replicas) {}
 
     CompletableFuture<Long> submit(Call call);
 

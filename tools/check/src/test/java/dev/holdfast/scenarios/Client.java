@@ -2,7 +2,7 @@ package dev.holdfast.scenarios;
 
 import dev.holdfast.scenarios.Application.Call;
 
-/** Either library, with default options. Thread-safe. */
+/** Either library. Thread-safe. */
 interface Client {
 
     /** Blocks for as long as the library does. */

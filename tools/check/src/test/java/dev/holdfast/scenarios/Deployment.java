@@ -32,6 +32,7 @@ final class Deployment {
     }
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    private Runnable replacement = () -> {};
 
     /** The clients under test. */
     Application subjects;
@@ -67,8 +68,8 @@ final class Deployment {
                 yield lasting(() -> timer.scheduleWithFixedDelay(reset, 0, 1, SECONDS));
             }
             case SILENT_DROP -> lasting(network()::dropSilently);
-            case MOVED_ENDPOINT -> movedEndpoint();
-            case SENTINEL_FAILOVER, SENTINEL_KILL, SENTINEL_HANG -> sentinelFailover(event);
+            case MOVED_ENDPOINT, RESET_AND_MOVE -> movedEndpoint(event);
+            case SENTINEL_PAUSE, SENTINEL_FAILOVER, SENTINEL_KILL, SENTINEL_HANG -> sentinelFailover(event);
             case CLUSTER_KILL, CLUSTER_HANG -> clusterFailover(event);
             case PASSWORD_CHANGE -> {
                 LocalRedis server = serverWithUser();
@@ -105,6 +106,11 @@ final class Deployment {
         };
     }
 
+    /** After a failover without the old primary, durable calls fail until the new one has as many replicas. */
+    void replaceLostReplica() {
+        replacement.run();
+    }
+
     /** A name with this prefix. On a cluster, it belongs to the primary that fails. */
     static String name(String prefix) {
         return Stream.iterate(0, i -> i + 1)
@@ -133,18 +139,23 @@ final class Deployment {
     }
 
     /** As at a hosted service: the old primary acknowledges writes for a moment after the promotion. */
-    private Fault movedEndpoint() {
+    private Fault movedEndpoint(Event event) {
         LocalRedis primary = server();
-        LocalRedis replica = server("--replicaof", primary.host(), Integer.toString(primary.port()));
+        LocalRedis replica = replicaOf(primary);
         until(() -> replica.command("ROLE").contains("connected"));
         connected(primary);
         return begun -> {
             ok(replica, "REPLICAOF", "NO", "ONE");
             begun.run();
             MILLISECONDS.sleep(500);
+            if (event == Event.RESET_AND_MOVE) {
+                primary.command("CLIENT", "KILL", "USER", "default");
+                SECONDS.sleep(1);
+            }
             primary.kill();
             keepDown(primary, Duration.ofMillis(500));
             ok(replica, "CONFIG", "SET", "port", Integer.toString(primary.port()));
+            replacement = () -> replicaOf(primary);
         };
     }
 
@@ -161,6 +172,7 @@ final class Deployment {
                     reservePort(primary);
                 }
                 default -> {
+                    if (event == Event.SENTINEL_PAUSE) ok(primary, "CLIENT", "PAUSE", "5000", "WRITE");
                     ok(group.sentinels().get(0), "SENTINEL", "FAILOVER", "main");
                     until(() -> group.servers().stream()
                             .anyMatch(each ->
@@ -170,6 +182,8 @@ final class Deployment {
             begun.run();
             group.awaitFailoverFrom(primary);
             group.awaitHealthy();
+            if (event == Event.SENTINEL_KILL || event == Event.SENTINEL_HANG)
+                replacement = () -> replicaOf(group.primary());
         };
     }
 
@@ -190,11 +204,16 @@ final class Deployment {
             begun.run();
             cluster.awaitFailoverFrom(primary, 0);
             cluster.awaitHealthy();
+            replacement = () -> replicaOf(cluster.primaryOf(0));
         };
     }
 
     private LocalRedis server(String... settings) {
         return own(LocalRedis.startProcess(settings));
+    }
+
+    private LocalRedis replicaOf(LocalRedis primary) {
+        return server("--replicaof", primary.host(), Integer.toString(primary.port()));
     }
 
     private LocalRedis connected(LocalRedis server) {

@@ -10,7 +10,9 @@ enum Event {
     RESETS("connections are closed every second"),
     SILENT_DROP("connections are dropped silently"),
     MOVED_ENDPOINT("the endpoint moves to a promoted replica"),
-    SENTINEL_FAILOVER("Sentinel: a planned failover"),
+    RESET_AND_MOVE("the same, just after a reconnect"),
+    SENTINEL_PAUSE("`CLIENT PAUSE 5000 WRITE`, then `SENTINEL FAILOVER`"),
+    SENTINEL_FAILOVER("`SENTINEL FAILOVER` alone"),
     SENTINEL_KILL("Sentinel: the primary is killed"),
     SENTINEL_HANG("Sentinel: the primary hangs"),
     CLUSTER_KILL("Cluster: a primary is killed"),
@@ -27,24 +29,33 @@ enum Event {
         this.description = description;
     }
 
-    /** Whether a new call of Redisson fails too. It waits 3 s for a reply, and 4 to 6 s for a connection. */
-    boolean outlastsRetries() {
-        return this == STALL || this == RESTART || this == SILENT_DROP || this == CLUSTER_KILL;
+    /** Whether Redis may be unavailable for the default retry timeout of 10 s. A failover is, if its first election fails. */
+    boolean mayOutlastRetries() {
+        return switch (this) {
+            case RESTART, LONG_OUTAGE, SENTINEL_KILL, SENTINEL_HANG, CLUSTER_KILL, CLUSTER_HANG -> true;
+            default -> false;
+        };
     }
 
     /** Whether a command may be executed without a timely reply. */
     boolean losesReplies() {
         return switch (this) {
             case STALL, SHORT_RESTART, RESTART, RESETS, SILENT_DROP -> true;
-            default -> losesWrites();
+            default -> replicas() > 0;
         };
     }
 
     /** Whether a replica is promoted, which may lack the latest writes. */
     boolean losesWrites() {
+        return replicas() > 0 && this != SENTINEL_PAUSE;
+    }
+
+    /** How many replicas the primary has. The event promotes one of them. */
+    int replicas() {
         return switch (this) {
-            case MOVED_ENDPOINT, SENTINEL_FAILOVER, SENTINEL_KILL, SENTINEL_HANG, CLUSTER_KILL, CLUSTER_HANG -> true;
-            default -> false;
+            case SENTINEL_PAUSE, SENTINEL_FAILOVER, SENTINEL_KILL, SENTINEL_HANG -> 2;
+            case MOVED_ENDPOINT, RESET_AND_MOVE, CLUSTER_KILL, CLUSTER_HANG -> 1;
+            default -> 0;
         };
     }
 }

@@ -1,16 +1,20 @@
 package dev.holdfast.scenarios;
 
 import dev.holdfast.Holdfast;
+import dev.holdfast.counter.AtomicCounter;
+import dev.holdfast.counter.CounterOptions;
+import dev.holdfast.lock.DistributedLock;
+import dev.holdfast.lock.Durability;
 import dev.holdfast.lock.Lease;
-import dev.holdfast.lock.ReleaseOutcome;
+import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.redis.jedis.JedisTransport;
 import dev.holdfast.redis.lettuce.LettuceTransport;
 import dev.holdfast.redis.redisson.RedissonTransport;
 import dev.holdfast.scenarios.Application.Call;
-import dev.holdfast.scenarios.Scenario.Connection;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,30 +29,31 @@ final class HoldfastClient implements Client {
     private final Runnable closeLibrary;
     private final Map<String, Lease> leases = new ConcurrentHashMap<>();
 
-    private HoldfastClient(Holdfast holdfast, Runnable closeLibrary) {
-        this.holdfast = holdfast;
+    private HoldfastClient(Call first, Holdfast.Builder builder, Runnable closeLibrary) {
+        if (first.primitive().isExactlyOnce()) builder.patience(Duration.ofSeconds(60));
+        holdfast = builder.connect();
         this.closeLibrary = closeLibrary;
     }
 
-    static HoldfastClient connect(Connection connection, String uri) {
-        return switch (connection) {
-            case BUILT_IN -> new HoldfastClient(Holdfast.connect(uri), () -> {});
-            case JEDIS -> new HoldfastClient(Holdfast.over(JedisTransport.connect(uri)), () -> {});
+    static HoldfastClient connect(Call call, String uri) {
+        return switch (call.connection()) {
+            case BUILT_IN -> new HoldfastClient(call, Holdfast.builder(uri), () -> {});
+            case JEDIS -> new HoldfastClient(call, Holdfast.builder(JedisTransport.connect(uri)), () -> {});
             case OWN_LETTUCE -> {
                 if (PeerClient.isCluster(uri)) {
                     RedisClusterClient lettuce = RedisClusterClient.create(
                             PeerClient.nodes(uri).stream().map(RedisURI::create).toList());
-                    yield new HoldfastClient(Holdfast.over(LettuceTransport.of(lettuce)), lettuce::shutdown);
+                    yield new HoldfastClient(call, Holdfast.builder(LettuceTransport.of(lettuce)), lettuce::shutdown);
                 }
                 RedisClient lettuce = RedisClient.create(uri);
-                yield new HoldfastClient(Holdfast.over(LettuceTransport.of(lettuce)), lettuce::shutdown);
+                yield new HoldfastClient(call, Holdfast.builder(LettuceTransport.of(lettuce)), lettuce::shutdown);
             }
             case REDISSON -> {
                 Config config = PeerClient.config(uri);
                 // Holdfast does not use this pool, whose 24 idle connections would only load the proxy.
                 if (config.isSingleConfig()) config.useSingleServer().setConnectionMinimumIdleSize(1);
                 RedissonClient redisson = Redisson.create(config);
-                yield new HoldfastClient(Holdfast.over(RedissonTransport.of(redisson)), redisson::shutdown);
+                yield new HoldfastClient(call, Holdfast.builder(RedissonTransport.of(redisson)), redisson::shutdown);
             }
             case PEER -> throw new IllegalArgumentException("not a connection of Holdfast");
         };
@@ -60,21 +65,40 @@ final class HoldfastClient implements Client {
             case CONNECT, CREATE -> 1;
             case ACQUIRE -> keep(call, Optional.of(acquire(call)));
             case TRY_ACQUIRE -> keep(call, tryAcquire(call));
-            case RELEASE -> {
-                // UNKNOWN is no failure: the release is retried, and the rival notices if the lock stays blocked.
-                ReleaseOutcome outcome = leases.remove(call.name()).release();
-                yield outcome == ReleaseOutcome.LOST || outcome == ReleaseOutcome.EXPIRED ? 0 : 1;
-            }
-            case INCREMENT -> holdfast.counter(call.name()).increment();
-            case GET -> holdfast.counter(call.name()).get();
+            case RELEASE ->
+                switch (leases.remove(call.name()).release()) {
+                    case RELEASED -> 1;
+                    case LOST, EXPIRED -> 0;
+                    case UNKNOWN -> -1;
+                };
+            case INCREMENT -> counter(call).increment();
+            case GET -> counter(call).get();
         };
+    }
+
+    private AtomicCounter counter(Call call) {
+        CounterOptions options = CounterOptions.defaults();
+        if (call.primitive().isExactlyOnce()) options = options.withExactlyOnce(true);
+        if (call.primitive().isDurable()) options = options.withDurability(allReplicas(call));
+        return holdfast.counter(call.name(), options);
+    }
+
+    private DistributedLock lock(Call call) {
+        return call.primitive().isDurable()
+                ? holdfast.lock(call.name(), LeaseOptions.defaults().withDurability(allReplicas(call)))
+                : holdfast.lock(call.name());
+    }
+
+    /** Long enough that a wait at the old primary is still pending when the client moves to the new one. */
+    private static Durability allReplicas(Call call) {
+        return Durability.replicas(call.replicas(), Duration.ofSeconds(5));
     }
 
     private Lease acquire(Call call) throws InterruptedException {
         return switch (call.primitive()) {
             case PLAIN_LOCK -> holdfast.plainLock(call.name()).acquire();
             case SEMAPHORE -> holdfast.semaphore(call.name(), 1).acquire();
-            default -> holdfast.lock(call.name()).acquire();
+            default -> lock(call).acquire();
         };
     }
 
@@ -82,7 +106,7 @@ final class HoldfastClient implements Client {
         return switch (call.primitive()) {
             case PLAIN_LOCK -> holdfast.plainLock(call.name()).tryAcquire();
             case SEMAPHORE -> holdfast.semaphore(call.name(), 1).tryAcquire();
-            default -> holdfast.lock(call.name()).tryAcquire();
+            default -> lock(call).tryAcquire();
         };
     }
 

@@ -29,9 +29,7 @@ final class LocalApplication implements Application {
     private long execute(Call call) {
         Client client = clients.computeIfAbsent(
                 call.group() + "/" + call.connection(),
-                key -> call.connection() == Connection.PEER
-                        ? new PeerClient(uri)
-                        : HoldfastClient.connect(call.connection(), uri));
+                key -> call.connection() == Connection.PEER ? new PeerClient(uri) : HoldfastClient.connect(call, uri));
         try {
             return client.execute(call);
         } catch (InterruptedException e) {

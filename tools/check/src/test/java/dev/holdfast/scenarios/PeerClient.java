@@ -5,21 +5,35 @@ import dev.holdfast.scenarios.Scenario.Primitive;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.redisson.Redisson;
 import org.redisson.api.RLock;
 import org.redisson.api.RPermitExpirableSemaphore;
 import org.redisson.api.RedissonClient;
+import org.redisson.client.RedisException;
 import org.redisson.config.Config;
 
-/** Redisson's own primitives. {@code RLock} stands for both kinds of lock. A permit has no watchdog, so it gets no TTL. */
+/** Redisson's own primitives. Its permits have no watchdog, so this class renews them, with the TTL and interval of Holdfast's. */
 final class PeerClient implements Client {
 
+    private static final long TTL_SECONDS = 30;
+
+    private final ScheduledExecutorService watchdog = Executors.newSingleThreadScheduledExecutor();
     private final RedissonClient redisson;
     private final Map<String, String> permits = new ConcurrentHashMap<>();
 
+    @SuppressWarnings("FutureReturnValueIgnored") // the renewals end with their timer
     PeerClient(String uri) {
         redisson = Redisson.create(config(uri));
+        watchdog.scheduleAtFixedRate(() -> permits.forEach(this::renew), 0, TTL_SECONDS / 3, TimeUnit.SECONDS);
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the release reports a permit that has expired
+    private void renew(String name, String permit) {
+        redisson.getPermitExpirableSemaphore(name).updateLeaseTimeAsync(permit, TTL_SECONDS, TimeUnit.SECONDS);
     }
 
     /** Default timeouts, retries and pools, but fewer threads. */
@@ -55,12 +69,21 @@ final class PeerClient implements Client {
             case CONNECT -> 1;
             case CREATE -> isPermit && semaphore.trySetPermits(1) ? 1 : 0;
             case ACQUIRE -> {
-                if (isPermit) permits.put(name, semaphore.acquire());
+                if (isPermit) permits.put(name, semaphore.acquire(TTL_SECONDS, TimeUnit.SECONDS));
                 else lock.lockInterruptibly();
                 yield 1;
             }
-            case TRY_ACQUIRE -> (isPermit ? keep(name, semaphore.tryAcquire()) : lock.tryLock()) ? 1 : 0;
-            case RELEASE -> (isPermit ? semaphore.tryRelease(permits.remove(name)) : unlock(lock)) ? 1 : 0;
+            case TRY_ACQUIRE ->
+                (isPermit ? keep(name, semaphore.tryAcquire(0, TTL_SECONDS, TimeUnit.SECONDS)) : lock.tryLock())
+                        ? 1
+                        : 0;
+            case RELEASE -> {
+                try {
+                    yield (isPermit ? semaphore.tryRelease(permits.remove(name)) : unlock(lock)) ? 1 : 0;
+                } catch (RedisException noReply) {
+                    yield -1;
+                }
+            }
             case INCREMENT -> redisson.getAtomicLong(name).incrementAndGet();
             case GET -> redisson.getAtomicLong(name).get();
         };
@@ -82,6 +105,7 @@ final class PeerClient implements Client {
 
     @Override
     public void close() {
+        watchdog.shutdownNow();
         redisson.shutdown();
     }
 }

@@ -34,6 +34,7 @@ final class RequestPool {
                         request.run();
                     } catch (CompletionException expected) {
                         // Redis is down: a web server would respond with 503.
+                        witness.record(Harm.TIMEOUT, String.valueOf(expected.getCause()));
                     } finally {
                         pending.decrementAndGet();
                     }

@@ -28,7 +28,7 @@ final class Runner {
     record Result(Scenario scenario, Map<Harm, String> holdfast, Map<Harm, String> redisson) {
 
         boolean passed() {
-            return scenario.unavoidable().containsAll(holdfast.keySet());
+            return Tolerance.of(scenario).containsAll(holdfast.keySet());
         }
     }
 
@@ -80,6 +80,7 @@ final class Runner {
         SECONDS.sleep(QUEUEING_SECONDS);
         fault.inject(timeline.begun()::reach);
         timeline.over().reach();
+        deployment.replaceLostReplica();
         finish(running);
     }
 

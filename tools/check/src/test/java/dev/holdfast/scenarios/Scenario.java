@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /** One row of the table. Its name is {@code event/state/connection/primitive}, such as {@code stall/holding/jedis/lock}. */
@@ -22,6 +21,8 @@ record Scenario(Event event, State state, Connection connection, Primitive primi
         CALLING,
         /** Takes turns with a rival, or increments, throughout the event. */
         BUSY,
+        /** Takes over from a rival just after the event has begun. Then they take turns of 3 s. */
+        LONG_HOLDS,
         /** Makes one call long before the event, and the next one after it. */
         IDLE,
         /** Connects long before the event, and makes its first call after it. */
@@ -43,16 +44,44 @@ record Scenario(Event event, State state, Connection connection, Primitive primi
         LOCK,
         PLAIN_LOCK,
         SEMAPHORE,
-        COUNTER
+        COUNTER,
+        /** On a client with a retry timeout of 60 s. */
+        EXACTLY_ONCE_COUNTER,
+        /** Waits for all replicas. */
+        DURABLE_LOCK,
+        /** An exactly-once counter that waits for all replicas. */
+        DURABLE_COUNTER;
+
+        boolean isCounter() {
+            return this == COUNTER || isExactlyOnce();
+        }
+
+        boolean isExactlyOnce() {
+            return this == EXACTLY_ONCE_COUNTER || this == DURABLE_COUNTER;
+        }
+
+        boolean isDurable() {
+            return this == DURABLE_LOCK || this == DURABLE_COUNTER;
+        }
     }
 
     /** What a {@link Witness} records. */
     enum Harm {
         SECOND_HOLDER,
         LOST_LEASE,
+        /** A call hung, or threw and is none of the next four. */
         FAILED_CALL,
+        /** A call threw while Redis had been unavailable for about 10 s or more. */
+        TIMEOUT,
+        /** A durable lock was not granted, because too few replicas confirmed it. */
+        REFUSAL,
+        /** A release ended without a reply, whether the library throws or returns that. */
+        UNKNOWN_RELEASE,
         /** An increment failed with the warning that it may have counted. */
         UNKNOWN_INCREMENT,
+        /** The latest acknowledged increments were undone, so their values are returned twice. */
+        LOST_INCREMENT,
+        /** A value that neither unknown nor lost increments explain. */
         WRONG_COUNT,
         BLOCKED_LOCK,
         /** Calls occupy all threads of a pool, so that requests which need no Redis wait too. */
@@ -92,30 +121,25 @@ record Scenario(Event event, State state, Connection connection, Primitive primi
 
     private boolean makesSense() {
         boolean needsLease = state == State.HOLDING || state == State.WAITING || state == State.RELEASING;
-        if (primitive == Primitive.COUNTER && needsLease) return false;
+        if (primitive.isCounter() && (needsLease || state == State.LONG_HOLDS)) return false;
+        // These options matter only to calls during the event.
+        boolean calls = state == State.CALLING || state == State.BUSY || state == State.LONG_HOLDS;
+        if ((primitive.isExactlyOnce() || primitive.isDurable()) && !calls) return false;
+        if (primitive.isDurable() && event.replicas() == 0) return false;
         // No lease outlasts the long outage, and the other events end before a pool has settled.
         if ((event == Event.LONG_OUTAGE) != (state == State.SERVING)) return false;
         // A closed client renews nothing and accepts no calls. Its worker can only finish.
         return event != Event.SHUTDOWN || state == State.RELEASING;
     }
 
-    /** The harm that the event does to any client, Redisson included. It is reported, but does not fail the test. */
-    Set<Harm> unavoidable() {
-        if (event == Event.SHUTDOWN) return EnumSet.of(Harm.LOST_LEASE, Harm.FAILED_CALL, Harm.BLOCKED_LOCK);
-        Set<Harm> harms = EnumSet.noneOf(Harm.class);
-        // Resets go on until the end, so they can hit any call.
-        if (state != State.CALLING && state != State.BUSY && event != Event.RESETS) return harms;
-        if (event.outlastsRetries()) harms.add(Harm.FAILED_CALL);
-        // An increment without a reply either fails, or is resent and may count twice.
-        if (event.losesReplies()) harms.add(Harm.UNKNOWN_INCREMENT);
-        if (event.losesWrites()) harms.addAll(List.of(Harm.LOST_LEASE, Harm.WRONG_COUNT));
-        return harms;
-    }
-
     /** The same steps with Redisson's own primitive. */
     Scenario peer() {
-        return new Scenario(
-                event, state, Connection.PEER, primitive == Primitive.PLAIN_LOCK ? Primitive.LOCK : primitive);
+        Primitive closest = switch (primitive) {
+            case LOCK, PLAIN_LOCK, DURABLE_LOCK -> Primitive.LOCK;
+            case SEMAPHORE -> Primitive.SEMAPHORE;
+            case COUNTER, EXACTLY_ONCE_COUNTER, DURABLE_COUNTER -> Primitive.COUNTER;
+        };
+        return new Scenario(event, state, Connection.PEER, closest);
     }
 
     static String label(Enum<?> value) {

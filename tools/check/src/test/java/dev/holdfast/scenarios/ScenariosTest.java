@@ -11,6 +11,8 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import dev.holdfast.scenarios.Runner.Result;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Whatever Redisson survives with default options, Holdfast survives. Redisson's outcome is recorded, and never fails a test. */
+/** Holdfast suffers no harm beyond what {@code docs/safety.md} prints. Redisson's outcome is recorded, and never fails a test. */
 final class ScenariosTest {
 
     /** Two cores keep up with about this many scenarios at a time. */
@@ -59,6 +61,20 @@ final class ScenariosTest {
     @Test
     void theGateHasEveryValueOfTheTable() throws IOException {
         assertThat(values(gate())).containsAll(values(Scenario.all()));
+    }
+
+    @Test
+    void theManualPrintsExactlyWhatIsTolerated() throws IOException {
+        List<Result> unharmed = Scenario.all().stream()
+                .map(each -> new Result(each, Map.of(), Map.of()))
+                .toList();
+        assertThat(withoutObservations(Files.readAllLines(Path.of("../../docs/safety.md"))))
+                .containsSequence(withoutObservations(EventTable.lines(unharmed)));
+    }
+
+    /** Removes what differs between runs: the italics, and Redisson's column. */
+    private static List<String> withoutObservations(List<String> lines) {
+        return lines.stream().map(line -> line.replaceAll("\\*|[^|]*\\|$", "")).toList();
     }
 
     private static List<Enum<?>> values(List<Scenario> scenarios) {

@@ -6,7 +6,6 @@ import dev.holdfast.scenarios.Application.Call;
 import dev.holdfast.scenarios.Application.Operation;
 import dev.holdfast.scenarios.Scenario.Connection;
 import dev.holdfast.scenarios.Scenario.Harm;
-import dev.holdfast.scenarios.Scenario.Primitive;
 import dev.holdfast.scenarios.Scenario.State;
 import dev.holdfast.scenarios.Timeline.Moment;
 import java.time.Duration;
@@ -29,11 +28,24 @@ final class Trial {
     /** The time between the event and the steps that come after it. */
     private static final Duration SETTLE = Duration.ofSeconds(5);
 
+    /** The default retry timeout, less a margin for calls that began just before the event. */
+    private static final Duration RETRIES = Duration.ofSeconds(9);
+
+    /** How long a client may take to reconnect, and to wait out its pause at a new primary. */
+    private static final Duration RECOVERY = Duration.ofSeconds(3);
+
+    /** This long after a promotion, the old primary still acknowledges writes. */
+    private static final Duration HAND_OVER = Duration.ofMillis(300);
+
+    /** Longer than Holdfast's pause at a new primary, which hides the loss of a shorter hold. */
+    private static final long LONG_WORK_MILLIS = 3000;
+
     private static final long WORK_MILLIS = 100;
     private static final long RETRY_MILLIS = 500;
 
     final Scenario scenario;
     final Witness witness = new Witness();
+    private final Tally tally = new Tally(witness);
     private final Timeline timeline;
     private final String name;
     private final Actor subject;
@@ -43,13 +55,20 @@ final class Trial {
         this.scenario = scenario;
         this.timeline = timeline;
         name = Deployment.name(scenario.toString());
-        // The primitives of a state share a client, unless it must be idle: any other call would wake it up.
-        boolean idle = scenario.state() == State.IDLE || scenario.state() == State.FIRST_CALL;
-        subject = new Actor(deployment.subjects, idle ? name : scenario.state().name(), scenario.connection());
+        subject = new Actor(deployment.subjects, group(), scenario.connection());
         rival = new Actor(
                 deployment.rivals,
-                "rival",
+                scenario.primitive().isExactlyOnce() ? "patient" : "rival",
                 scenario.connection() == Connection.PEER ? Connection.PEER : Connection.BUILT_IN);
+    }
+
+    /** The primitives of a state share a client, unless it needs other options or must be idle: any call would wake it up. */
+    private String group() {
+        if (scenario.primitive().isExactlyOnce()) return "patient";
+        return switch (scenario.state()) {
+            case IDLE, FIRST_CALL -> name;
+            default -> scenario.state().name();
+        };
     }
 
     void connect() throws Exception {
@@ -67,10 +86,11 @@ final class Trial {
     void prepare() throws Exception {
         switch (scenario.state()) {
             case HOLDING, RELEASING -> subject.hold();
-            case WAITING -> rival.hold();
+            case WAITING, LONG_HOLDS -> rival.hold();
             case CALLING, SERVING -> subject.use(Operation.ACQUIRE);
             case BUSY, IDLE, FIRST_CALL -> {}
         }
+        tally.replicated();
     }
 
     /** From just before the event to the end. */
@@ -89,8 +109,15 @@ final class Trial {
                 subject.use(Operation.TRY_ACQUIRE);
             }
             case BUSY -> {
-                Future<?> other = threads.submit(() -> isCounter() || rival.keepBusy());
-                subject.keepBusy();
+                Future<?> other = threads.submit(() -> isCounter() || rival.keepBusy(WORK_MILLIS));
+                subject.keepBusy(WORK_MILLIS);
+                other.get();
+            }
+            case LONG_HOLDS -> {
+                Future<?> other = threads.submit(() -> subject.keepBusy(LONG_WORK_MILLIS));
+                timeline.begun().await(HAND_OVER);
+                rival.release();
+                rival.keepBusy(LONG_WORK_MILLIS);
                 other.get();
             }
             case SERVING -> {
@@ -137,8 +164,21 @@ final class Trial {
             MILLISECONDS.sleep(RETRY_MILLIS);
             count = rival.call(Operation.GET);
         }
-        count.ifPresentOrElse(
-                witness::finalCount, () -> witness.record(Harm.FAILED_CALL, "the rival cannot read the count"));
+        count.ifPresentOrElse(tally::read, () -> witness.record(Harm.FAILED_CALL, "the rival cannot read the count"));
+    }
+
+    /** By the text of the exception, which is all that a child JVM reports. */
+    private Harm classify(Operation operation, String failure) {
+        // Redisson resends commands, so none of its exceptions says that nothing was executed.
+        boolean unknown = failure.contains("OutcomeUnknownException") || scenario.connection() == Connection.PEER;
+        boolean unconfirmed = failure.contains("DurabilityException");
+        if (operation == Operation.INCREMENT && (unknown || unconfirmed)) return Harm.UNKNOWN_INCREMENT;
+        if (unconfirmed) return Harm.REFUSAL;
+        boolean longOutage =
+                timeline.begun().isPast(RETRIES) && !timeline.over().isPast(RECOVERY);
+        return longOutage && (unknown || failure.contains("BackendUnavailableException"))
+                ? Harm.TIMEOUT
+                : Harm.FAILED_CALL;
     }
 
     private boolean isOverdue(Moment since) {
@@ -146,7 +186,7 @@ final class Trial {
     }
 
     private boolean isCounter() {
-        return scenario.primitive() == Primitive.COUNTER;
+        return scenario.primitive().isCounter();
     }
 
     /** The subject or the rival. Only the subject's failed calls and lost leases are recorded. */
@@ -167,26 +207,29 @@ final class Trial {
             enter();
         }
 
-        boolean keepBusy() throws InterruptedException {
+        boolean keepBusy(long workMillis) throws InterruptedException {
             while (!timeline.over().isPast(SETTLE.multipliedBy(2))) {
-                use(Operation.ACQUIRE);
+                use(Operation.ACQUIRE, workMillis);
                 MILLISECONDS.sleep(isCounter() ? WORK_MILLIS : WORK_MILLIS / 2);
             }
             return true;
         }
 
-        /** Increments once, or acquires in this way, works and releases. Returns whether it got in. */
         boolean use(Operation acquisition) throws InterruptedException {
+            return use(acquisition, WORK_MILLIS);
+        }
+
+        /** Increments once, or acquires in this way, works and releases. Returns whether it got in. */
+        boolean use(Operation acquisition, long workMillis) throws InterruptedException {
             if (isCounter()) {
-                witness.incrementing();
-                call(Operation.INCREMENT).ifPresent(witness::incremented);
+                call(Operation.INCREMENT).ifPresent(tally::acknowledged);
                 return true;
             }
             OptionalLong acquired = call(acquisition);
             if (acquired.orElse(1) == 0) blame(Harm.BLOCKED_LOCK, "the free lock was refused");
             if (acquired.orElse(0) == 0) return false;
             enter();
-            MILLISECONDS.sleep(WORK_MILLIS);
+            MILLISECONDS.sleep(workMillis);
             release();
             return true;
         }
@@ -205,7 +248,9 @@ final class Trial {
 
         void release() throws InterruptedException {
             witness.leave();
-            if (call(Operation.RELEASE).orElse(1) == 0) blame(Harm.LOST_LEASE, "reported by the release");
+            long outcome = call(Operation.RELEASE).orElse(1);
+            if (outcome < 0) blame(Harm.UNKNOWN_RELEASE, "no reply");
+            if (outcome == 0) blame(Harm.LOST_LEASE, "reported by the release");
         }
 
         /** A step of the setup, without which the scenario has no verdict. */
@@ -222,14 +267,14 @@ final class Trial {
                 try {
                     return OptionalLong.of(result.get(RETRY_MILLIS, MILLISECONDS));
                 } catch (ExecutionException e) {
-                    // A child JVM reports its exceptions as text.
                     String failure = Scenario.label(operation) + ": " + e.getCause();
-                    boolean unknown =
-                            isCounter() && failure.matches("(?s).*(OutcomeUnknown|RedisResponseTimeout)Exception.*");
-                    blame(unknown ? Harm.UNKNOWN_INCREMENT : Harm.FAILED_CALL, failure);
+                    Harm harm = classify(operation, failure);
+                    if (harm == Harm.UNKNOWN_INCREMENT) tally.unknown();
+                    blame(harm, failure);
                     return OptionalLong.empty();
                 } catch (TimeoutException e) {
                     if (!isOverdue(called)) continue;
+                    if (operation == Operation.INCREMENT) tally.unknown();
                     String detail = Scenario.label(operation) + " does not return";
                     if (operation == Operation.ACQUIRE) witness.record(Harm.BLOCKED_LOCK, detail);
                     else blame(Harm.FAILED_CALL, detail);
@@ -239,7 +284,13 @@ final class Trial {
         }
 
         private CompletableFuture<Long> submit(Operation operation, String target) {
-            return application.submit(new Call(group, connection, operation, scenario.primitive(), target));
+            return application.submit(new Call(
+                    group,
+                    connection,
+                    operation,
+                    scenario.primitive(),
+                    target,
+                    scenario.event().replicas()));
         }
 
         private void blame(Harm harm, String detail) {

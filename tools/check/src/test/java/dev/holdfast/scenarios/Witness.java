@@ -2,8 +2,6 @@ package dev.holdfast.scenarios;
 
 import dev.holdfast.scenarios.Scenario.Harm;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -12,8 +10,6 @@ final class Witness {
 
     private final Map<Harm, String> harms = new ConcurrentSkipListMap<>();
     private final AtomicInteger holders = new AtomicInteger();
-    private final AtomicInteger attempts = new AtomicInteger();
-    private final Set<Long> counts = ConcurrentHashMap.newKeySet();
 
     void enter(String who) {
         if (holders.incrementAndGet() > 1) record(Harm.SECOND_HOLDER, "the " + who + " entered");
@@ -21,22 +17,6 @@ final class Witness {
 
     void leave() {
         holders.decrementAndGet();
-    }
-
-    void incrementing() {
-        attempts.incrementAndGet();
-    }
-
-    void incremented(long count) {
-        if (!counts.add(count)) record(Harm.WRONG_COUNT, count + " was returned twice");
-    }
-
-    /** A failed increment may have been counted, but at most once. */
-    void finalCount(long count) {
-        if (count < counts.size() || count > attempts.get())
-            record(
-                    Harm.WRONG_COUNT,
-                    count + " after " + attempts + " increments, of which " + counts.size() + " returned");
     }
 
     void record(Harm harm, String detail) {

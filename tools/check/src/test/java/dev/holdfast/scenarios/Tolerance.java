@@ -1,0 +1,49 @@
+package dev.holdfast.scenarios;
+
+import static dev.holdfast.scenarios.Scenario.Harm.BLOCKED_LOCK;
+import static dev.holdfast.scenarios.Scenario.Harm.LOST_INCREMENT;
+import static dev.holdfast.scenarios.Scenario.Harm.LOST_LEASE;
+import static dev.holdfast.scenarios.Scenario.Harm.REFUSAL;
+import static dev.holdfast.scenarios.Scenario.Harm.SECOND_HOLDER;
+import static dev.holdfast.scenarios.Scenario.Harm.TIMEOUT;
+import static dev.holdfast.scenarios.Scenario.Harm.UNKNOWN_INCREMENT;
+import static dev.holdfast.scenarios.Scenario.Harm.UNKNOWN_RELEASE;
+
+import dev.holdfast.scenarios.Scenario.Harm;
+import dev.holdfast.scenarios.Scenario.Primitive;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/** The harm that Holdfast may suffer in a scenario. A test ensures that {@code docs/safety.md} prints exactly this. */
+final class Tolerance {
+
+    private Tolerance() {}
+
+    static Set<Harm> of(Scenario scenario) {
+        Event event = scenario.event();
+        if (event == Event.SHUTDOWN) return EnumSet.of(LOST_LEASE, BLOCKED_LOCK);
+        Set<Harm> harms = ofCalls(event, scenario.primitive());
+        // Resets go on until the end, so they can hit any call.
+        if (event == Event.RESETS) return harms;
+        switch (scenario.state()) {
+            case CALLING, BUSY, LONG_HOLDS -> {}
+            case RELEASING -> harms.retainAll(Set.of(UNKNOWN_RELEASE));
+            case SERVING -> harms.retainAll(Set.of(TIMEOUT));
+            case HOLDING, WAITING, IDLE, FIRST_CALL -> harms.clear();
+        }
+        return harms;
+    }
+
+    /** What can happen to calls that are made during the event. */
+    private static Set<Harm> ofCalls(Event event, Primitive primitive) {
+        Set<Harm> harms = EnumSet.noneOf(Harm.class);
+        if (event.mayOutlastRetries() && !primitive.isExactlyOnce()) harms.add(TIMEOUT);
+        if (event.mayOutlastRetries() && !primitive.isCounter()) harms.add(UNKNOWN_RELEASE);
+        if (event.losesReplies() && primitive == Primitive.COUNTER) harms.add(UNKNOWN_INCREMENT);
+        if (primitive.isDurable()) harms.add(primitive.isCounter() ? UNKNOWN_INCREMENT : REFUSAL);
+        else if (event.losesWrites())
+            harms.addAll(primitive.isCounter() ? List.of(LOST_INCREMENT) : List.of(SECOND_HOLDER, LOST_LEASE));
+        return harms;
+    }
+}
