@@ -21,7 +21,7 @@ record Scenario(Event event, State state, Connection connection, Primitive primi
         CALLING,
         /** Takes turns with a rival, or increments, throughout the event. */
         BUSY,
-        /** Takes over from a rival just after the event has begun. Then they take turns of 3 s. */
+        /** Takes over from a rival just after the event has begun, and holds for 6 s. Then they take turns of 3 s. */
         LONG_HOLDS,
         /** Makes one call long before the event, and the next one after it. */
         IDLE,

@@ -114,7 +114,11 @@ final class Trial {
                 other.get();
             }
             case LONG_HOLDS -> {
-                Future<?> other = threads.submit(() -> subject.keepBusy(LONG_WORK_MILLIS));
+                Future<?> other = threads.submit(() -> {
+                    // The hold that a failover may lose has to outlast the failover too.
+                    subject.use(Operation.ACQUIRE, 2 * LONG_WORK_MILLIS);
+                    return subject.keepBusy(LONG_WORK_MILLIS);
+                });
                 timeline.begun().await(HAND_OVER);
                 rival.release();
                 rival.keepBusy(LONG_WORK_MILLIS);
