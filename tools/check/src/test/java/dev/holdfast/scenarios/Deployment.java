@@ -10,6 +10,7 @@ import dev.holdfast.rig.Sentinels;
 import dev.holdfast.rig.ServerClock;
 import io.lettuce.core.cluster.SlotHash;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -271,6 +272,8 @@ final class Deployment {
 
     private static void until(Callable<Boolean> condition) {
         await().dontCatchUncaughtExceptions()
+                // Sentinel closes all connections of the replica that it promotes.
+                .ignoreException(UncheckedIOException.class)
                 .pollInterval(20, MILLISECONDS)
                 .atMost(60, SECONDS)
                 .until(condition);

@@ -41,10 +41,11 @@ final class Tolerance {
         if (event.mayOutlastRetries() && !primitive.isExactlyOnce()) harms.add(TIMEOUT);
         if (event.mayOutlastRetries() && !primitive.isCounter()) harms.add(UNKNOWN_RELEASE);
         if (event.losesReplies() && primitive == Primitive.COUNTER) harms.add(UNKNOWN_INCREMENT);
+        // Even under a pause, the replica may be promoted before it has confirmed the last write.
+        if (primitive.isDurable()) harms.add(primitive.isCounter() ? UNKNOWN_INCREMENT : REFUSAL);
         if (!event.losesWrites()) return harms;
         // The lost writes may include the session by which Redis deduplicates a retry.
         if (primitive.isCounter()) harms.add(UNKNOWN_INCREMENT);
-        if (primitive == Primitive.DURABLE_LOCK) harms.add(REFUSAL);
         if (!primitive.isDurable())
             harms.addAll(primitive.isCounter() ? List.of(LOST_INCREMENT) : List.of(SECOND_HOLDER, LOST_LEASE));
         return harms;
