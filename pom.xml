@@ -84,7 +84,7 @@
          Asynchronous stages use the common pool only where it has two threads at the least. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.util.concurrent.ForkJoinPool.common.parallelism=3</argLine>
     <!-- The plain build reports each module's totals and failures. The test profiles also report each class. -->
-    <surefire.printSummary>false</surefire.printSummary>
+    <holdfast.totals.only>true</holdfast.totals.only>
     <!-- Tests with these tags have profiles. -->
     <holdfast.profile.tags>topology,containers,demo,scenarios</holdfast.profile.tags>
     <excludedGroups>${holdfast.profile.tags},long</excludedGroups>
@@ -224,6 +224,9 @@
           <version>3.6.1</version>
           <configuration>
             <forkCount>${holdfast.forks}</forkCount>
+            <statelessTestsetInfoReporter>
+              <disable>${holdfast.totals.only}</disable>
+            </statelessTestsetInfoReporter>
             <includes>
               <include>**/*Test.java</include>
               <!-- Each contract is a test class, so that the processes share them. -->
@@ -531,7 +534,7 @@
       </activation>
       <properties>
         <excludedGroups>${holdfast.profile.tags}</excludedGroups>
-        <surefire.printSummary>true</surefire.printSummary>
+        <holdfast.totals.only>false</holdfast.totals.only>
         <holdfast.long.phase>test</holdfast.long.phase>
       </properties>
     </profile>
@@ -540,7 +543,7 @@
       <id>clients</id>
       <properties>
         <excludedGroups>${holdfast.profile.tags}</excludedGroups>
-        <surefire.printSummary>true</surefire.printSummary>
+        <holdfast.totals.only>false</holdfast.totals.only>
       </properties>
       <build>
         <plugins>
@@ -562,7 +565,7 @@
       <properties>
         <groups>gate</groups>
         <excludedGroups>none</excludedGroups>
-        <surefire.printSummary>true</surefire.printSummary>
+        <holdfast.totals.only>false</holdfast.totals.only>
         <holdfast.forks>1</holdfast.forks>
       </properties>
     </profile>
@@ -572,7 +575,7 @@
       <properties>
         <groups>topology</groups>
         <excludedGroups>none</excludedGroups>
-        <surefire.printSummary>true</surefire.printSummary>
+        <holdfast.totals.only>false</holdfast.totals.only>
         <holdfast.forks>1</holdfast.forks>
       </properties>
     </profile>
@@ -582,7 +585,7 @@
       <properties>
         <groups>scenarios</groups>
         <excludedGroups>none</excludedGroups>
-        <surefire.printSummary>true</surefire.printSummary>
+        <holdfast.totals.only>false</holdfast.totals.only>
         <holdfast.forks>1</holdfast.forks>
         <holdfast.scenarios>*</holdfast.scenarios>
       </properties>
@@ -593,7 +596,7 @@
       <properties>
         <groups>containers</groups>
         <excludedGroups>none</excludedGroups>
-        <surefire.printSummary>true</surefire.printSummary>
+        <holdfast.totals.only>false</holdfast.totals.only>
       </properties>
     </profile>
     <profile>
@@ -602,7 +605,7 @@
       <properties>
         <groups>demo</groups>
         <excludedGroups>none</excludedGroups>
-        <surefire.printSummary>true</surefire.printSummary>
+        <holdfast.totals.only>false</holdfast.totals.only>
       </properties>
     </profile>
     <profile>
@@ -618,7 +621,7 @@
       <id>epoll</id>
       <properties>
         <excludedGroups>${holdfast.profile.tags}</excludedGroups>
-        <surefire.printSummary>true</surefire.printSummary>
+        <holdfast.totals.only>false</holdfast.totals.only>
         <holdfast.long.phase>test</holdfast.long.phase>
       </properties>
       <dependencies>

@@ -22,12 +22,14 @@ import java.util.concurrent.ForkJoinPool;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.integration.support.locks.DistributedLock;
 import reactor.core.publisher.Mono;
 
 /** The starter gives up no lease that is merely in doubt, and releases no lost one under work that may still run. */
+@Tag("long")
 class OnlyTheHolderEndsAHoldTest {
 
     private static final Duration LONG = Duration.ofMinutes(10);

@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The scripts of a quorum member: when it votes, and how grant numbers are raised. */
+@Tag("long")
 class RedisMemberTest extends ScriptsOnServer {
 
     private static final Duration LONGEST = Duration.ofMillis(300);

@@ -10,11 +10,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The scripts for servers that do not count receivers: crashed waiters are recognised by their silence. */
+@Tag("long")
 class WaiterAskedScriptsTest extends ScriptsOnServer {
 
     private static final String BASE = "holdfast:{the %7B%25%7D lock}:";

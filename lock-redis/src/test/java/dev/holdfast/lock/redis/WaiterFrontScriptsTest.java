@@ -10,11 +10,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The rules for the front of a queue that depend on time, which {@link StoresAgreeTest} cannot compare. */
+@Tag("long")
 class WaiterFrontScriptsTest extends ScriptsOnServer {
 
     private static final String ASKED = "holdfast:{the %7B%25%7D lock}:asked";

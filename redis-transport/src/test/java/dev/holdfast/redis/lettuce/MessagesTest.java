@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Messages have a connection of their own, also where the protocol allows one for both. */
 @Timeout(120)
 @SuppressWarnings("try") // subscriptions that only have to be there
+@Tag("long")
 class MessagesTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
