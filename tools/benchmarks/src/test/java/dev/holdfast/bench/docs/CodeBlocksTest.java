@@ -95,6 +95,7 @@ final class CodeBlocksTest {
                 Executor executor;
                 RedissonClient redisson;
                 Runnable work;
+                String uri;
                 void block() throws Exception {
             %s
                 }
