@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Its {@link State} is one of these:
  *
  * <ul>
+ *   <li><b>Parallel</b>: one of the {@link ParallelAttempts}. It ends with its reply, unless it has become the current attempt.
  *   <li><b>Seeking</b>: the attempt wants a grant. After "busy" the owner is queued in the store, and a message reports the
  *     grant; the attempt also asks again, at least every second, so that a lost message costs no more than that. Far back in
  *     the queue it polls less often: see {@link SlowPolling}. After a failure the attempt retries with a growing pause,
@@ -86,6 +87,7 @@ final class AcquireAttempt {
     private sealed interface State {}
 
     private enum Phase implements State {
+        PARALLEL,
         SEEKING,
         ENDED
     }
@@ -102,14 +104,20 @@ final class AcquireAttempt {
         /** Whether the answer may report a grant that has been revoked since. */
         private boolean grantMayBeRevoked;
 
+        /** Whether parallel attempts were in flight or being undone at the same time. */
+        private boolean overlaps;
+
         /** The shortest time that the store has reported by {@link #isNext}, or zero; the reply may be older than that. */
         private Duration claimAhead = Duration.ZERO;
 
-        /** Set if the attempt is abandoned. Completes when the reply has been handled. */
+        /** Set if the attempt is abandoned. Completes when the reply has arrived, and any grant is released. */
         private @Nullable CompletableFuture<Boolean> handled;
     }
 
     OwnerId owner;
+
+    /** The number of the last request that was waiting when the attempt asked for its place. No later one shares its grant. */
+    long lastSharer;
 
     /**
      * Completes with the outcome of releasing the lease that was exchanged for this attempt. Never completes if there was
@@ -127,7 +135,7 @@ final class AcquireAttempt {
      * The lease that the waiting callers have waited for, if any. They may have come before other clients that are queued
      * by now.
      */
-    private final @Nullable StoreLease previousLease;
+    private @Nullable StoreLease previousLease;
 
     /** Arrival time that decides the place in the store's queue. Has no effect once the owner is queued. */
     private long queuedSince;
@@ -162,6 +170,9 @@ final class AcquireAttempt {
     /** When the last busy reply arrived, if it allowed slow polling; else null. */
     private @Nullable Long slowSince;
 
+    /** Whether the last busy reply may have been caused by this client's parallel attempts. */
+    private boolean isInconclusive;
+
     private StoreAnswers answers = StoreAnswers.NONE;
     private @Nullable Question inFlight;
     private @Nullable AskedAt firstSent;
@@ -195,7 +206,7 @@ final class AcquireAttempt {
 
     /** Whether the store's last answer was that somebody else comes first, and is recent enough to refuse a caller by. */
     boolean isBusy() {
-        return answers.isBusy() && !(state instanceof Securing) && !isStale();
+        return answers.isBusy() && !isInconclusive && !(state instanceof Securing) && !isStale();
     }
 
     /** Whether a slow poll's reply is so old that an outage since then would be reported as "not acquired". */
@@ -229,6 +240,28 @@ final class AcquireAttempt {
         else if (!(state instanceof Securing)) ask(actions);
     }
 
+    void askInParallel(List<Runnable> actions) {
+        state = Phase.PARALLEL;
+        ask(actions);
+    }
+
+    void becomeCurrent(@Nullable StoreLease previous) {
+        state = Phase.SEEKING;
+        previousLease = previous;
+    }
+
+    boolean awaitsFirstReply() {
+        return inFlight != null && !hasAnswered && answers.failure() == null;
+    }
+
+    void overlap() {
+        if (inFlight != null) inFlight.overlaps = true;
+    }
+
+    void repeatIfInconclusive(List<Runnable> actions) {
+        if (isInconclusive && inFlight == null && answers.failure() == null) askNow(actions);
+    }
+
     void ask(List<Runnable> actions) {
         AskedAt sent = AskedAt.now(client.time);
         Question question = inFlight = new Question();
@@ -236,7 +269,8 @@ final class AcquireAttempt {
         if (firstSent == null) firstSent = sent;
         Duration lease = StoreLease.longest(resource.waiting().first().options);
         if (lease.compareTo(longestLease) > 0) longestLease = lease;
-        boolean queue = resource.waiting().anyWaits();
+        question.overlaps = resource.hasParallelAttempts();
+        boolean queue = state != Phase.PARALLEL && resource.waiting().anyWaits();
         StoreLease from = yieldingLease;
         if (!mayBeInStore) queuedSince = arrival(sent);
         // A yield is repeated with the same ids until its outcome is known.
@@ -308,7 +342,8 @@ final class AcquireAttempt {
      * </ul>
      */
     private long arrival(AskedAt sent) {
-        long last = resource.waiting().assignAttempt(this);
+        lastSharer = resource.waiting().last().number;
+        long last = resource.waiting().last().startedAt;
         if (previousLease == null || resource.subject().kind() == Kind.SEMAPHORE) return sent.nanos();
         long first = resource.waiting().first().startedAt;
         return resource.subject().kind() == Kind.READ ? last : previousLease.waitingSince(first);
@@ -337,15 +372,34 @@ final class AcquireAttempt {
             mayBeInStore |= reply instanceof Reply.Granted;
             settleYield(reply instanceof Reply.NotHolder, actions);
         }
+        if (!(reply instanceof Reply.Granted) && !owner.mode().kind().isExclusive())
+            client.slowStart.close(resource.name(), client.time.nanos());
         if (hasEnded()) {
-            if (reply != null && mayBeInStore) actions.add(() -> leave(owner, false));
-            CompletableFuture<Boolean> handled = question.handled;
-            if (handled != null) actions.add(() -> handled.complete(true));
+            CompletableFuture<Boolean> handled =
+                    Objects.requireNonNullElseGet(question.handled, CompletableFuture::new);
+            if (reply != null && mayBeInStore)
+                actions.add(() -> leave(owner, false).thenRun(() -> handled.complete(true)));
+            else actions.add(() -> handled.complete(true));
+        } else if (state == Phase.PARALLEL) {
+            if (failure != null) countFailure(sent, Futures.cause(failure));
+            answeredInParallel(question.grantMayBeRevoked ? null : reply, sent, lease, actions);
         } else if (failure != null) failed(sent, Futures.cause(failure), actions);
         else if (reply instanceof Reply.Granted granted && !question.grantMayBeRevoked)
             answeredGranted(sent, granted, lease, actions);
         else if (reply instanceof Reply.Busy busy) answeredBusy(question, sent, busy, actions);
         else ask(actions);
+    }
+
+    private void answeredInParallel(@Nullable Reply reply, AskedAt sent, Duration lease, List<Runnable> actions) {
+        boolean isWanted = resource.parallel().remove(this);
+        boolean isFresh = sent.plus(lease).remaining(client.time) >= lease.toNanos() / 2;
+        if (isWanted && isFresh && reply instanceof Reply.Granted granted) {
+            resource.beginParallelLease(owner, granted.grant(), sent.plus(lease), actions);
+            state = Phase.ENDED;
+        } else {
+            resource.parallel().undo(this, actions);
+        }
+        resource.continueInParallel(actions);
     }
 
     private void answeredGranted(AskedAt sent, Reply.Granted granted, Duration lease, List<Runnable> actions) {
@@ -364,6 +418,12 @@ final class AcquireAttempt {
     }
 
     private void answeredBusy(Question question, AskedAt sent, Reply.Busy busy, List<Runnable> actions) {
+        isInconclusive = question.overlaps;
+        boolean repeats = isInconclusive && !resource.hasParallelAttempts();
+        if (isInconclusive && !mayBeInStore && answers.failure() == null) {
+            if (repeats || resource.waiting().anyWaits()) ask(actions);
+            return;
+        }
         boolean isFirst = !answers.wasBusy();
         answers = StoreAnswers.BUSY;
         // A smaller number shows that the reply is older than the grant.
@@ -372,7 +432,9 @@ final class AcquireAttempt {
         long now = client.time.nanos();
         boolean wasSlow = slowSince != null;
         slowSince = SlowPolling.isAllowedBy(busy) ? now : null;
-        for (AcquireRequest request : resource.waiting().answered(owner.mode(), now))
+        List<AcquireRequest> settled =
+                isInconclusive ? List.of() : resource.waiting().answered(owner.mode(), now);
+        for (AcquireRequest request : settled)
             if (!busy.maybeIdle() || !request.awaitIdle(now, IDLE_ANSWER))
                 resource.waiting().dismiss(request, actions, () -> request.result.complete(null));
         if (hasEnded()) return;
@@ -382,7 +444,7 @@ final class AcquireAttempt {
             actions.add(() -> plain.logKey(resource.name()));
         }
         // A caller that does not wait was not queued in the store. The waiting callers behind it have to be.
-        if (question.askAgain || !mayBeInStore || nextOwner != null) ask(actions);
+        if (repeats || question.askAgain || !mayBeInStore || nextOwner != null) ask(actions);
         else if (slowSince != null && question.claimAhead.isZero())
             timer = client.timers.at(SlowPolling.nextPoll(owner, sent.nanos(), !wasSlow), resource::poll);
         else {
@@ -487,6 +549,7 @@ final class AcquireAttempt {
     /** Handles the revocation of a grant that has not been reported here yet. */
     void revoked(List<Runnable> actions) {
         if (inFlight != null) inFlight.grantMayBeRevoked = true;
+        if (state == Phase.PARALLEL) return;
         state = Phase.SEEKING;
         askNow(actions);
     }
@@ -554,8 +617,12 @@ final class AcquireAttempt {
         actions.add(() -> client.recentReleases.add(resource.name(), from, from.keptUntil()));
     }
 
-    /** Ends the attempt without a hold, and makes sure that the store removes its owner. */
-    void abandon(List<Runnable> actions) {
+    /**
+     * Ends the attempt without a hold, and makes sure that the store removes its owner.
+     *
+     * @return completes when no reply is outstanding and a known grant is released, or its release has timed out
+     */
+    CompletionStage<?> abandon(List<Runnable> actions) {
         state = Phase.ENDED;
         client.timers.cancel(timer);
         StoreLease from = yieldingLease;
@@ -568,6 +635,7 @@ final class AcquireAttempt {
         if ((mayBeInStore || mayArriveLate) && (mayBeExecuted || inFlight != null))
             actions.add(() -> leave(owner, mayArriveLate).thenRun(() -> removed.complete(null)));
         else removed.complete(null);
+        return inFlight != null && inFlight.handled != null ? inFlight.handled : removed;
     }
 
     private long startedAt() {

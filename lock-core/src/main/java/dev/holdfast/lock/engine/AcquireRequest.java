@@ -62,12 +62,16 @@ final class AcquireRequest {
     /** The timeout has passed, but the store has not answered yet. Its next answer settles the request. */
     boolean overdue;
 
-    /**
-     * The last attempt that asked for a place in the store's queue while this request waited. The request may share what
-     * that attempt is granted.
-     */
+    /** The arrival number in the {@link WaitQueue}, which also maintains the next three fields. */
+    long number;
+
     @Nullable
-    AcquireAttempt lastAttempt;
+    AcquireRequest previous;
+
+    @Nullable
+    AcquireRequest next;
+
+    WaitQueue.@Nullable Run run;
 
     TimerQueue.@Nullable Timer timer;
 
@@ -125,6 +129,11 @@ final class AcquireRequest {
         return longestWait > 0;
     }
 
+    /** Whether the caller does not want to wait. Unlike {@link #waits()}, this never changes. */
+    boolean isTry() {
+        return !waits() || awaitsIdle;
+    }
+
     boolean hasEnd() {
         return longestWait < Long.MAX_VALUE;
     }
@@ -141,7 +150,7 @@ final class AcquireRequest {
     boolean givesUp(long outageBegan, boolean queued, long now) {
         if (hasOwnTimeout && isDue(now)) return true;
         long limit = client.patience.toNanos();
-        boolean tries = !waits() || awaitsIdle;
+        boolean tries = isTry();
         boolean isNewcomer = startedAt - outageBegan > 0 && !isCandidate;
         if (queued && !isNewcomer && !tries && !client.isPatienceSet)
             limit = hasOwnTimeout

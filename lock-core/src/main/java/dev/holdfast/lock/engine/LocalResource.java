@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li><b>Waiting</b>: the {@link WaitQueue} has requests in order of arrival, and an {@link AcquireAttempt} asks the
- *     store for the first of them.
+ *     store for the first of them. {@link ParallelAttempts} may ask for the next ones.
  *   <li><b>Held</b>: there is at least one {@link StoreLease}. An exclusive name has one at most, and no attempt runs
  *     beside it: the waiting callers get the lease by a local hand-over, until its turn is over and it is exchanged for a
  *     new attempt. The permits of a semaphore may be many leases, each handed over by itself, while an attempt stays in
@@ -65,6 +65,9 @@ final class LocalResource {
     private final WaitQueue waiting;
     private final StoreLeases storeLeases = new StoreLeases();
     private @Nullable AcquireAttempt attempt;
+
+    /** Null until the first parallel attempt. */
+    private @Nullable ParallelAttempts parallel;
 
     /** The lease that nobody holds at present, if there is one. */
     private @Nullable StoreLease retained;
@@ -124,6 +127,7 @@ final class LocalResource {
                 waiting.add(request);
                 if (attempt != null) attempt.refresh(actions);
             }
+            continueInParallel(actions);
             return true;
         });
     }
@@ -233,6 +237,7 @@ final class LocalResource {
             StoreLease taken = storeLeases.of(owner);
             if (taken != null) lose(taken, LossCause.REVOKED, actions);
             else if (attempt != null && attempt.owner.equals(owner)) attempt.revoked(actions);
+            else if (parallel != null) parallel.revoked(owner, actions);
             return taken != null;
         });
     }
@@ -256,6 +261,7 @@ final class LocalResource {
         runUnderMutex(actions -> {
             loseExpired(actions);
             for (StoreLease storeLease : storeLeases.all()) storeLease.confirm(actions);
+            if (parallel != null) parallel.abandonAll(actions);
             if (attempt != null) attempt.resumed(actions);
         });
     }
@@ -322,10 +328,35 @@ final class LocalResource {
      * @param yields whether the store is to release that lease and queue the new attempt in one operation
      */
     private AcquireAttempt startAttempt(@Nullable StoreLease before, boolean yields, List<Runnable> actions) {
+        AcquireAttempt sent = parallel == null ? null : parallel.next();
+        if (sent != null) {
+            attempt = sent;
+            sent.becomeCurrent(before);
+            return sent;
+        }
         AcquireAttempt started = new AcquireAttempt(this, client.nextOwner(waiting.first()), before, yields);
         attempt = started;
         started.ask(actions);
         return started;
+    }
+
+    /** Sends the parallel attempts that the waiters can use, or lets the current attempt go on after the last one. */
+    void continueInParallel(List<Runnable> actions) {
+        AcquireAttempt current = attempt;
+        if (current == null || subject.kind().isExclusive()) return;
+        int wanted = current.awaitsFirstReply() ? ParallelAttempts.wanted(this, storeLeases.permits()) : 0;
+        if (wanted > 0) parallel().fill(wanted, actions);
+        if (hasParallelAttempts()) current.overlap();
+        else current.repeatIfInconclusive(actions);
+    }
+
+    ParallelAttempts parallel() {
+        if (parallel == null) parallel = new ParallelAttempts(this);
+        return parallel;
+    }
+
+    boolean hasParallelAttempts() {
+        return parallel != null && parallel.isPending();
     }
 
     /**
@@ -334,8 +365,7 @@ final class LocalResource {
      */
     private void startAttemptAfter(StoreLease ended, List<Runnable> actions) {
         if (!isAwaitedLocally()) return;
-        for (AcquireRequest request : waiting.all()) {
-            if (!request.awaitsIdle) continue;
+        for (AcquireRequest request : waiting.awaitingIdle()) {
             request.awaitsIdle = false;
             request.longestWait = 0;
             client.timers.cancel(request.timer);
@@ -355,13 +385,13 @@ final class LocalResource {
         StoreLease storeLease = new StoreLease(this, owner, first.options, grant, deadline);
         List<Runnable> wakeUps = new ArrayList<>();
         handOut(storeLease, first, arrival, now, wakeUps);
-        AcquireAttempt granted = attempt;
+        long lastSharer = attempt == null ? 0 : attempt.lastSharer;
         attempt = null;
         waiting.poll();
         try {
             begin(storeLease);
             while (!waiting.isEmpty()
-                    && waiting.first().lastAttempt == granted
+                    && waiting.first().number <= lastSharer
                     && storeLease.mayBeSharedWith(waiting.first())) {
                 storeLease.passOn();
                 handOut(storeLease, waiting.poll(), Arrival.HAND_OVER, now, wakeUps);
@@ -370,11 +400,31 @@ final class LocalResource {
                 waiting.refuseTries(actions);
                 for (AcquireRequest request : waiting.due(now))
                     waiting.dismiss(request, actions, () -> request.result.complete(null));
-            } else if (!waiting.isEmpty()) startAttempt(storeLease, false, actions);
+            } else {
+                if (arrival == Arrival.FRESH) client.slowStart.widen(name(), now);
+                if (!waiting.isEmpty()) startAttempt(storeLease, false, actions);
+                continueInParallel(actions);
+            }
         } finally {
             // The new attempt is sent before the callers are woken: a caller that is woken first might already have
             // released its hold before the remaining actions run.
             actions.add(() -> wakeUps.forEach(client.timers::insistOn));
+        }
+    }
+
+    /** A parallel attempt was granted before the current one, which now asks for the next waiter. */
+    void beginParallelLease(OwnerId owner, long grant, Deadline deadline, List<Runnable> actions) {
+        long now = client.time.nanos();
+        StoreLease storeLease = new StoreLease(this, owner, waiting.first().options, grant, deadline);
+        List<Runnable> wakeUps = new ArrayList<>();
+        handOut(storeLease, waiting.first(), Arrival.FRESH, now, wakeUps);
+        waiting.poll();
+        try {
+            begin(storeLease);
+            client.slowStart.widen(name(), now);
+            replaceMismatchedAttempt(actions);
+        } finally {
+            actions.addAll(wakeUps);
         }
     }
 
@@ -488,9 +538,16 @@ final class LocalResource {
         if (current == null) return;
         boolean fits = !waiting.isEmpty() && current.owner.mode().equals(waiting.first().mode);
         if (fits) return;
-        current.abandon(actions);
+        if (parallel != null && current.awaitsFirstReply()) parallel.undo(current, actions);
+        else current.abandon(actions);
         attempt = null;
         if (!waiting.isEmpty()) startAttempt(null, false, actions);
+    }
+
+    /** Requests have left the queue without a hold. */
+    void callersLeft(List<Runnable> actions) {
+        replaceMismatchedAttempt(actions);
+        if (parallel != null) parallel.trim(actions);
     }
 
     /**
@@ -534,7 +591,7 @@ final class LocalResource {
         long stamp = mutex.writeLock();
         try {
             result = transition.apply(actions);
-            if (storeLeases.isEmpty() && attempt == null && !retired) {
+            if (storeLeases.isEmpty() && attempt == null && !hasParallelAttempts() && !retired) {
                 retired = true;
                 client.forget(this);
             }
@@ -557,6 +614,7 @@ final class LocalResource {
         runUnderMutex(actions -> {
             loseExpired(actions);
             for (StoreLease storeLease : storeLeases.all()) storeLease.confirm(actions);
+            if (parallel != null) parallel.abandonAll(actions);
             AcquireAttempt broken = attempt;
             if (broken != null) broken.abandon(actions);
             attempt = null;

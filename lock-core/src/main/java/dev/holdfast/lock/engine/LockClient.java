@@ -89,6 +89,7 @@ public final class LockClient implements GrantListener, LeaseHolder {
     final RenewalBatcher renewals;
     final ReleaseQueue releases = new ReleaseQueue(this);
     final RecentReleases recentReleases = new RecentReleases(this);
+    final SlowStart slowStart = new SlowStart();
     final LossLog lossLog = new LossLog(this);
 
     /** Events for the listener and the tracer, except losses. */

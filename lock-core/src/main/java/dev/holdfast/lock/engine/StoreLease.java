@@ -313,11 +313,13 @@ final class StoreLease implements Runnable {
      * maximum and minimum hold.
      */
     boolean mayBeSharedWith(AcquireRequest another) {
-        return owner.mode().kind() == Kind.READ
-                && options.renewal() == LeaseOptions.Renewal.AUTOMATIC
+        return owner.mode().kind() == Kind.READ && isShareable(options) && isOpenTo(another, client.time.nanos());
+    }
+
+    static boolean isShareable(LeaseOptions options) {
+        return options.renewal() == LeaseOptions.Renewal.AUTOMATIC
                 && options.maximumHold().isEmpty()
-                && options.minimumHold().isZero()
-                && isOpenTo(another, client.time.nanos());
+                && options.minimumHold().isZero();
     }
 
     /**

@@ -26,6 +26,8 @@ final class StoreLeases {
     /** A lower bound for the deadlines of several leases. It stays valid because those only move to later times. */
     private @Nullable Deadline first;
 
+    private int permits;
+
     void add(StoreLease storeLease) {
         if (all.isEmpty()) {
             all = Map.of(storeLease.owner, storeLease);
@@ -34,6 +36,7 @@ final class StoreLeases {
             all.put(storeLease.owner, storeLease);
         }
         latest = storeLease;
+        permits += storeLease.owner.mode().weight();
         Deadline deadline = storeLease.deadline();
         if (first == null || first.isAfter(deadline)) first = deadline;
     }
@@ -44,6 +47,7 @@ final class StoreLeases {
         if (all.get(storeLease.owner) != storeLease) return false;
         if (all.size() > 2) all.remove(storeLease.owner);
         else all = others(storeLease);
+        permits -= storeLease.owner.mode().weight();
         return true;
     }
 
@@ -51,6 +55,10 @@ final class StoreLeases {
     private Map<OwnerId, StoreLease> others(StoreLease removed) {
         for (StoreLease other : all.values()) if (other != removed) return Map.of(other.owner, other);
         return Map.of();
+    }
+
+    int permits() {
+        return permits;
     }
 
     boolean isEmpty() {

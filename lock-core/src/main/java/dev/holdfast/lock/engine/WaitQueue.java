@@ -1,12 +1,16 @@
 package dev.holdfast.lock.engine;
 
 import dev.holdfast.lock.Durability;
+import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.Mode;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The waiting requests of one {@link LocalResource}, in order of arrival, and the ways in which a request ends without a
@@ -18,18 +22,46 @@ import java.util.Set;
  * <p>Invariant: when the first request changes, the current attempt must fit the new first one. So whoever removes a
  * request calls {@link LocalResource#replaceMismatchedAttempt}, unless the attempt has just ended.
  *
+ * <p>A grant, a timeout and a cancellation take constant time with any backlog.
+ *
  * <p>Used under the resource's mutex only.
  */
 final class WaitQueue {
 
+    /** Consecutive requests with the same mode and options. */
+    static final class Run {
+        private final Mode mode;
+        private final LeaseOptions options;
+        private int length;
+
+        private Run(AcquireRequest first) {
+            mode = first.mode;
+            options = first.options;
+        }
+
+        boolean accepts(AcquireRequest request) {
+            return mode.equals(request.mode) && options.equals(request.options);
+        }
+    }
+
     private final LocalResource resource;
     private final TimerQueue timers;
 
-    /** Mutable only with two requests or more: most names have one or none, and a client may hold thousands of names. */
-    private Set<AcquireRequest> waiting = Set.of();
+    /** The ends of an intrusive doubly linked list. */
+    private @Nullable AcquireRequest head;
 
-    /** Number of requests that do not wait for ever. If there are none, nothing has to be searched. */
-    private int withTimeout;
+    private @Nullable AcquireRequest tail;
+
+    /**
+     * The tries and the overdue requests, possibly without the head; null if there are none. All other requests behind the head
+     * wait for ever or have a timer, so a reply need not look at them.
+     */
+    private @Nullable Set<AcquireRequest> impatient;
+
+    /** Number of requests that are not tries. */
+    private int waiters;
+
+    private long lastNumber;
 
     WaitQueue(LocalResource resource) {
         this.resource = resource;
@@ -37,26 +69,44 @@ final class WaitQueue {
     }
 
     void add(AcquireRequest request) {
-        if (waiting.contains(request)) return;
-        if (waiting.isEmpty()) {
-            waiting = Set.of(request);
-        } else {
-            if (waiting.size() == 1) waiting = new LinkedHashSet<>(waiting);
-            waiting.add(request);
-        }
-        if (request.hasEnd()) withTimeout++;
+        if (contains(request)) return;
+        AcquireRequest last = tail;
+        Run run = last == null ? null : last.run;
+        if (!isExclusive() && (run == null || !run.accepts(request))) run = new Run(request);
+        if (!request.isTry()) waiters++;
+        else if (last != null) addImpatient(request);
+        if (run != null) run.length++;
+        request.run = run;
+        request.number = ++lastNumber;
+        request.previous = last;
+        if (last == null) head = request;
+        else last.next = request;
+        tail = request;
+    }
+
+    private void addImpatient(AcquireRequest request) {
+        if (impatient == null) impatient = new LinkedHashSet<>();
+        impatient.add(request);
+    }
+
+    private boolean isExclusive() {
+        return resource.subject().kind().isExclusive();
     }
 
     boolean isEmpty() {
-        return waiting.isEmpty();
+        return head == null;
     }
 
     boolean contains(AcquireRequest request) {
-        return waiting.contains(request);
+        return request == head || request.previous != null;
     }
 
     AcquireRequest first() {
-        return waiting.iterator().next();
+        return Objects.requireNonNull(head);
+    }
+
+    AcquireRequest last() {
+        return Objects.requireNonNull(tail);
     }
 
     AcquireRequest poll() {
@@ -65,31 +115,40 @@ final class WaitQueue {
         return first;
     }
 
-    /**
-     * Notes that the requests waiting now may share what this attempt is granted. Requests that arrive later may not.
-     * Returns the arrival time of the last one.
-     */
-    long assignAttempt(AcquireAttempt attempt) {
-        long last = 0;
-        for (AcquireRequest request : waiting) {
-            request.lastAttempt = attempt;
-            last = request.startedAt;
-        }
-        return last;
+    /** The length of the first {@link Run}; 0 for an exclusive name. */
+    int equalAtHead() {
+        Run run = first().run;
+        return run == null ? 0 : run.length;
     }
 
     /** Whether any of the requests waits, rather than just tries. */
     boolean anyWaits() {
-        for (AcquireRequest request : waiting) if (request.waits()) return true;
-        return false;
+        return waiters > 0 || !awaitingIdle().isEmpty();
     }
 
+    /** The tries that wait to learn whether an exclusive name is in use. */
+    List<AcquireRequest> awaitingIdle() {
+        return isExclusive() ? headAndImpatient(request -> request.awaitsIdle) : List.of();
+    }
+
+    private List<AcquireRequest> headAndImpatient(Predicate<AcquireRequest> filter) {
+        List<AcquireRequest> first = head != null && filter.test(head) ? List.of(head) : List.of();
+        if (impatient == null) return first;
+        List<AcquireRequest> found = new ArrayList<>(first);
+        for (AcquireRequest request : impatient) if (request != head && filter.test(request)) found.add(request);
+        return found;
+    }
+
+    /** Walks the whole queue. */
     List<AcquireRequest> all() {
-        return List.copyOf(waiting);
+        if (head == null) return List.of();
+        List<AcquireRequest> all = new ArrayList<>();
+        for (AcquireRequest request = head; request != null; request = request.next) all.add(request);
+        return all;
     }
 
     List<AcquireRequest> of(Mode mode) {
-        return waiting.stream().filter(request -> request.mode.equals(mode)).toList();
+        return all().stream().filter(request -> request.mode.equals(mode)).toList();
     }
 
     /**
@@ -97,20 +156,18 @@ final class WaitQueue {
      * same mode or are queued behind a request that goes on waiting.
      */
     List<AcquireRequest> answered(Mode mode, long now) {
-        if (withTimeout == 0) return List.of();
         List<AcquireRequest> settled = new ArrayList<>();
-        boolean behind = false;
-        for (AcquireRequest request : waiting) {
-            if (!request.isDue(now)) behind = true;
-            else if (behind || request.mode.equals(mode)) settled.add(request);
-        }
+        AcquireRequest request = head;
+        for (; request != null && request.isDue(now); request = request.next)
+            if (request.mode.equals(mode)) settled.add(request);
+        if (request == null) return settled;
+        for (AcquireRequest due : due(now)) if (due.number > request.number) settled.add(due);
         return settled;
     }
 
-    /** The requests whose timeout has passed: the store's next answer settles them, whatever it is. */
+    /** The requests whose timeout has passed, except for some whose timer is about to fire. */
     List<AcquireRequest> due(long now) {
-        if (withTimeout == 0) return List.of();
-        return waiting.stream().filter(request -> request.isDue(now)).toList();
+        return headAndImpatient(request -> request.isDue(now));
     }
 
     // ---- timeouts and failures
@@ -123,17 +180,18 @@ final class WaitQueue {
     }
 
     void setTimeouts() {
-        waiting.forEach(this::setTimeout);
+        headAndImpatient(AcquireRequest::hasEnd).forEach(this::setTimeout);
     }
 
     private void timedOut(AcquireRequest request, List<Runnable> actions) {
-        if (!waiting.contains(request)) return;
+        if (!contains(request)) return;
         AcquireAttempt attempt = resource.currentAttempt();
         Throwable failure = attempt == null ? null : attempt.failure();
         if (resource.isBusy()) dismiss(request, actions, () -> request.result.complete(null));
         else if (failure != null && request.hasOwnTimeout)
             dismiss(request, actions, () -> request.result.completeExceptionally(failure));
         else {
+            addImpatient(request);
             request.overdue = true;
             if (attempt != null) attempt.refresh(actions);
         }
@@ -145,22 +203,20 @@ final class WaitQueue {
      */
     void dismiss(AcquireRequest request, List<Runnable> actions, Runnable settle) {
         remove(request);
-        resource.replaceMismatchedAttempt(actions);
+        resource.callersLeft(actions);
         actions.add(settle);
     }
 
     /** The name is in use: refuses the callers that waited only to learn that. */
     void refuseTries(List<Runnable> actions) {
-        if (withTimeout == 0) return;
-        for (AcquireRequest request : all())
-            if (request.awaitsIdle) dismiss(request, actions, () -> request.result.complete(null));
+        for (AcquireRequest request : awaitingIdle()) dismiss(request, actions, () -> request.result.complete(null));
     }
 
     /** Fails all requests; as in {@link #dismiss}, their callers are told last. */
     void failAll(Throwable failure, List<Runnable> actions) {
         List<AcquireRequest> failed = all();
         failed.forEach(this::remove);
-        resource.replaceMismatchedAttempt(actions);
+        resource.callersLeft(actions);
         for (AcquireRequest request : failed) actions.add(() -> request.result.completeExceptionally(failure));
     }
 
@@ -169,13 +225,13 @@ final class WaitQueue {
      * granted to them.
      */
     void failAll(Durability durability, Throwable failure, List<Runnable> actions) {
-        List<AcquireRequest> failed = waiting.stream()
+        List<AcquireRequest> failed = all().stream()
                 .filter(request ->
                         durability.equals(request.options.durability().orElse(null)))
                 .toList();
         AcquireAttempt granted = resource.currentAttempt();
         failed.forEach(this::remove);
-        resource.replaceMismatchedAttempt(actions);
+        resource.callersLeft(actions);
         Runnable tell = () -> failed.forEach(request -> request.result.completeExceptionally(failure));
         boolean passedOn = granted == null || granted == resource.currentAttempt();
         actions.add(() -> {
@@ -185,16 +241,18 @@ final class WaitQueue {
     }
 
     private void remove(AcquireRequest request) {
-        if (!waiting.contains(request)) return;
-        if (waiting.size() > 2) waiting.remove(request);
-        else waiting = others(request);
-        if (request.hasEnd()) withTimeout--;
+        if (!contains(request)) return;
+        AcquireRequest previous = request.previous;
+        AcquireRequest next = request.next;
+        if (previous == null) head = next;
+        else previous.next = next;
+        if (next == null) tail = previous;
+        else next.previous = previous;
+        request.previous = null;
+        request.next = null;
+        if (request.run != null) request.run.length--;
+        if (!request.isTry()) waiters--;
+        if (impatient != null && impatient.remove(request) && impatient.isEmpty()) impatient = null;
         if (request.timer != null) timers.cancel(request.timer);
-    }
-
-    /** The request that remains when this one of two is removed, or none. */
-    private Set<AcquireRequest> others(AcquireRequest removed) {
-        for (AcquireRequest request : waiting) if (request != removed) return Set.of(request);
-        return Set.of();
     }
 }

@@ -102,6 +102,10 @@ final class ScriptedStore implements LeaseStore {
         listener.isNext(name, owner, claim);
     }
 
+    void revoked(String name, OwnerId owner) {
+        listener.revoked(name, owner, "the test");
+    }
+
     void resumed() {
         listener.resumed();
     }

@@ -3,6 +3,7 @@ package dev.holdfast.lock.simulation;
 import dev.holdfast.lock.HoldfastException;
 import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseOptions;
+import dev.holdfast.lock.engine.Pipelining;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,7 +33,10 @@ final class Caller implements Actor {
     }
 
     private void think() {
-        if (!simulation.isOver()) process.after(random.nextDouble() * simulation.faults.lease() / 4, this::ask);
+        if (simulation.isOver()) return;
+        double longest = simulation.faults.lease() / 4.0;
+        double untilBurst = longest - simulation.time.elapsedNanos() / 1e6 % longest;
+        process.after(simulation.bursts ? untilBurst + random.nextDouble() : random.nextDouble() * longest, this::ask);
     }
 
     private void ask() {
@@ -47,6 +51,8 @@ final class Caller implements Actor {
             default -> operation.acquire();
         };
         stage.whenComplete((lease, failure) -> settled(operation, asked, lease, failure));
+        if (simulation.bursts && Pipelining.isActive(process.locks))
+            simulation.eventCounts.count(Event.PARALLEL_ATTEMPT);
         if (verb > 3 && random.nextDouble() < simulation.faults.givingUp())
             process.after(random.nextDouble() * simulation.faults.lease() * 2, () -> giveUp(asked, stage));
         asked.cancel = () -> giveUp(asked, stage);
@@ -61,13 +67,17 @@ final class Caller implements Actor {
             case SEVERAL -> random.nextInt(3) == 0 ? LockOperation.to(process.locks.lock(name, options())) : several();
             case SEMAPHORE -> {
                 int size = simulation.size(which);
-                int permits = random.nextInt(3) == 0 ? 1 + random.nextInt(size) : 1;
+                int permits = isLarge() ? 1 + random.nextInt(size) : 1;
                 yield LockOperation.to(process.locks.semaphore(name, size).withOptions(options()), permits);
             }
             case READ_WRITE ->
-                LockOperation.to(process.locks.readWriteLock(name).withOptions(options()), random.nextInt(3) == 0);
+                LockOperation.to(process.locks.readWriteLock(name).withOptions(options()), isLarge());
             case ELECTION -> throw new AssertionError("nobody calls in an election");
         };
+    }
+
+    private boolean isLarge() {
+        return random.nextInt(simulation.bursts ? 30 : 3) == 0;
     }
 
     /** A multi-lock of two or more names, in any order. */
@@ -81,6 +91,11 @@ final class Caller implements Actor {
 
     private LeaseOptions options() {
         int lease = simulation.faults.lease();
+        if (simulation.bursts && random.nextInt(10) > 0) {
+            LeaseOptions usual = LeaseOptions.defaults().withDuration(Duration.ofMillis(lease));
+            // Readers with the default options share one request.
+            return simulation.scenario == Scenario.READ_WRITE ? usual.withRenewal(LeaseOptions.Renewal.MANUAL) : usual;
+        }
         LeaseOptions options =
                 LeaseOptions.defaults().withDuration(Duration.ofMillis(random.nextInt(4) == 0 ? lease * 2L : lease));
         if (random.nextInt(4) == 0) options = options.withRenewal(LeaseOptions.Renewal.MANUAL);

@@ -27,6 +27,7 @@ enum Event {
     SLOW_POLL(LOCK, RETENTION, SEMAPHORE, READ_WRITE, SEVERAL, ELECTION),
     /** Two callers hold one name at the same time, as permits and readers may. */
     HELD_TOGETHER(SEMAPHORE, READ_WRITE),
+    PARALLEL_ATTEMPT(SEMAPHORE, READ_WRITE),
     MANY_PERMITS(SEMAPHORE),
     ALL_PERMITS(SEMAPHORE),
     GROWTH(SEMAPHORE),

@@ -36,7 +36,7 @@ final class SimulatedProcess {
                 .callbacks(simulation::callback)
                 .patience(Duration.ofMillis(simulation.faults.lease() / 2 + simulation.random.nextInt(2000)))
                 .build();
-        for (int i = 0; i < simulation.faults.callers(); i++)
+        for (int i = 0; i < simulation.faults.callers() + (simulation.bursts ? 3 : 0); i++)
             actors.add(
                     simulation.scenario == Scenario.ELECTION
                             ? new Campaigner(simulation, this, i)

@@ -68,6 +68,10 @@ final class Simulation {
     private final Deque<Line> log = new ArrayDeque<>();
     private final long end;
     private final int[] sizes;
+
+    /** Whether each process has more callers, which make mostly equal requests at the same moments. */
+    final boolean bursts;
+
     private final boolean resized;
     private Violation violation;
     private boolean over;
@@ -94,7 +98,8 @@ final class Simulation {
         elections = new ElectionChecker(this);
         // A command to a quorum is sent three or five times, so the run is shorter.
         end = time.elapsedNanos() + millis(faults.lease() * (members > 1 ? 10.0 : 25.0));
-        sizes = random.ints(names(), 1, 5).toArray();
+        bursts = (scenario == Scenario.SEMAPHORE || scenario == Scenario.READ_WRITE) && seed % 3 == 0;
+        sizes = random.ints(names(), 1, bursts ? 30 : 5).toArray();
         resized = scenario == Scenario.SEMAPHORE && random.nextInt(3) == 0;
         if (scenario == Scenario.SEMAPHORE) for (int i = 0; i < sizes.length; i++) checker.opens(name(i), sizes[i]);
     }

@@ -1,5 +1,7 @@
 package dev.holdfast.lock.threads;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.holdfast.lock.DistributedLock;
 import dev.holdfast.lock.DistributedReadWriteLock;
 import dev.holdfast.lock.DistributedSemaphore;
@@ -8,6 +10,8 @@ import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.PermitLease;
 import dev.holdfast.lock.interleaving.Interleaved;
 import dev.holdfast.lock.interleaving.Schedule;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Threads that hold a semaphore or a read/write lock together. */
 class ShareThreadsTest {
@@ -39,6 +43,36 @@ class ShareThreadsTest {
         DistributedSemaphore other = server.client().semaphore("x", 2);
         Schedule.together(takes(server, one, 1), takes(server, one, 1), takes(server, one, 2), takes(server, other, 1));
         server.assertIdle(8);
+    }
+
+    @Interleaved
+    void parallelRequestsKeepTheLimitThroughACancellationAndAReconnect() {
+        Server server = new Server();
+        DistributedSemaphore one = server.client().semaphore("x", 4);
+        DistributedSemaphore other = server.client().semaphore("x", 4);
+        Schedule.Task cancels = () -> {
+            CompletableFuture<PermitLease> call = one.acquireAsync().toCompletableFuture();
+            if (!call.cancel(true)) call.join().close();
+        };
+        Schedule.Task takes = takes(server, one, 1);
+        Schedule.together(takes, takes, takes, cancels, takes(server, other, 2), server::reconnect);
+        server.assertIdle(9);
+    }
+
+    @Interleaved
+    void noTryIsRefusedWhileThereIsAPermitForEachThread() {
+        Server server = new Server();
+        DistributedSemaphore semaphore = server.client().semaphore("x", 3);
+        Schedule.Task tries = () -> {
+            for (int i = 0; i < 3; i++) {
+                Optional<PermitLease> permit = semaphore.tryAcquire();
+                // A schedule may let leases expire, whose releases are not awaited.
+                if (server.time.elapsedNanos() == 0) assertThat(permit).isPresent();
+                permit.ifPresent(PermitLease::close);
+            }
+        };
+        Schedule.together(tries, tries, tries);
+        server.assertIdle(9);
     }
 
     @Interleaved

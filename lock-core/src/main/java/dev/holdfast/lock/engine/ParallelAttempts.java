@@ -1,0 +1,110 @@
+package dev.holdfast.lock.engine;
+
+import dev.holdfast.lock.spi.Kind;
+import dev.holdfast.lock.spi.Mode;
+import dev.holdfast.lock.spi.OwnerId;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Pipelining for a name with many holders: the attempts that are in flight beside the current one of a {@link LocalResource}.
+ *
+ * <ul>
+ *   <li>They are sent for the equal requests at the head of the {@link WaitQueue}, and belong to no caller. Each grant goes to
+ *       the first waiter, so replies in any order keep the queue FIFO. A grant that it cannot use is released.
+ *   <li>They do not queue in the store, which therefore grants them only while no other client waits.
+ *   <li>They never retry, and never refuse or fail a caller. When the current attempt ends, the oldest one takes its place.
+ *   <li>While any is in flight or being undone, the client itself may hold the permit that a busy reply misses. Such a reply
+ *       refuses nobody, and the request is repeated afterwards.
+ * </ul>
+ *
+ * <p>Used under the resource's mutex only.
+ */
+final class ParallelAttempts {
+
+    private final LocalResource resource;
+    private final Deque<AcquireAttempt> inFlight = new ArrayDeque<>();
+
+    /** What all attempts in flight have requested. */
+    private WaitQueue.@Nullable Run requested;
+
+    private int undoing;
+
+    ParallelAttempts(LocalResource resource) {
+        this.resource = resource;
+    }
+
+    /** How many attempts the waiters can use beside the current one. The queue must not be empty. */
+    static int wanted(LocalResource resource, int heldPermits) {
+        int callers = resource.waiting().equalAtHead();
+        AcquireRequest first = resource.waiting().first();
+        // Only the current attempt waits for replicas.
+        if (callers < 2 || first.options.durability().isPresent()) return 0;
+        Mode mode = first.mode;
+        if (mode.kind() == Kind.SEMAPHORE) callers = Math.min(callers, (mode.size() - heldPermits) / mode.weight());
+        else if (StoreLease.isShareable(first.options)) return 0;
+        LockClient client = resource.client();
+        return Math.min(callers - 1, client.slowStart.window(resource.name(), client.time.nanos()));
+    }
+
+    /** Sends attempts until there are this many. One that is being undone still counts, since it may hold its permits. */
+    void fill(int wanted, List<Runnable> actions) {
+        if (!inFlight.isEmpty() && !suitFirstWaiter()) return;
+        AcquireRequest first = resource.waiting().first();
+        requested = first.run;
+        while (inFlight.size() + undoing < wanted) {
+            AcquireAttempt attempt =
+                    new AcquireAttempt(resource, resource.client().nextOwner(first), null, false);
+            inFlight.add(attempt);
+            attempt.askInParallel(actions);
+        }
+    }
+
+    boolean isPending() {
+        return !inFlight.isEmpty() || undoing > 0;
+    }
+
+    /** Removes the attempt that is to become the current one; null if there is none for the first waiter. */
+    @Nullable
+    AcquireAttempt next() {
+        return suitFirstWaiter() ? inFlight.poll() : null;
+    }
+
+    /** Removes an attempt that has its reply. Returns whether the first waiter can use what it has requested. */
+    boolean remove(AcquireAttempt attempt) {
+        inFlight.remove(attempt);
+        return suitFirstWaiter();
+    }
+
+    private boolean suitFirstWaiter() {
+        WaitQueue waiting = resource.waiting();
+        return requested != null && !waiting.isEmpty() && requested.accepts(waiting.first());
+    }
+
+    /** Abandons the attempts whose callers have given up. After a hand-over they stay, for the callers that come next. */
+    void trim(List<Runnable> actions) {
+        int needed = suitFirstWaiter() ? resource.waiting().equalAtHead() - 1 : 0;
+        while (inFlight.size() > needed) undo(inFlight.removeLast(), actions);
+    }
+
+    void abandonAll(List<Runnable> actions) {
+        while (!inFlight.isEmpty()) undo(inFlight.removeLast(), actions);
+    }
+
+    void revoked(OwnerId owner, List<Runnable> actions) {
+        for (AcquireAttempt attempt : inFlight) if (attempt.owner.equals(owner)) attempt.revoked(actions);
+    }
+
+    /** Abandons an attempt that is not, or no longer, among those in flight. */
+    void undo(AcquireAttempt attempt, List<Runnable> actions) {
+        CompletionStage<?> undone = attempt.abandon(actions);
+        actions.add(() -> undone.thenRun(() -> resource.runUnderMutex(after -> {
+            undoing--;
+            resource.continueInParallel(after);
+        })));
+        undoing++;
+    }
+}

@@ -1,0 +1,223 @@
+package dev.holdfast.lock.scripted;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.holdfast.lock.DistributedLock;
+import dev.holdfast.lock.DistributedSemaphore;
+import dev.holdfast.lock.EngineAccess;
+import dev.holdfast.lock.PermitLease;
+import dev.holdfast.lock.scripted.ScriptedStore.Question;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Which requests for permits are in flight together, and what their replies mean in any order. */
+class ParallelAttemptsTest extends Scripted {
+
+    private final DistributedSemaphore semaphore = locks.semaphore(NAME, 1_000);
+
+    private static <T> List<CompletableFuture<T>> calls(int count, Supplier<CompletionStage<T>> call) {
+        return Stream.generate(() -> call.get().toCompletableFuture())
+                .limit(count)
+                .toList();
+    }
+
+    /** Fails unless exactly this many acquisitions have been sent. */
+    private List<Question> sent(int count) {
+        List<Question> sent =
+                Stream.generate(() -> store.next("acquire")).limit(count).toList();
+        store.nothing();
+        return sent;
+    }
+
+    private void released(Question acquisition) {
+        Question release = store.next("leave");
+        assertThat(release.owner()).isEqualTo(acquisition.owner());
+        release.is(true);
+    }
+
+    @Test
+    void equalRequestsTakeOneRoundTripAndOneCommandEach() {
+        var callers = calls(200, semaphore::acquireAsync);
+        List<Question> sent = sent(200);
+        assertThat(sent).filteredOn(Question::queue).containsExactly(sent.get(0));
+        sent.forEach(request -> request.granted(1));
+        assertThat(callers).allMatch(caller -> got(caller).isHeld());
+        store.nothing();
+    }
+
+    @Test
+    void heldAndRequestedPermitsFitTheSize() {
+        calls(1, () -> semaphore.acquireAsync(993));
+        sent(1).get(0).granted(1);
+        calls(10, () -> semaphore.acquireAsync(2));
+        sent(3);
+    }
+
+    @Test
+    void aBacklogHasABoundedNumberOfRequestsInFlight() {
+        calls(900, semaphore::acquireAsync);
+        sent(257).get(0).granted(1);
+        sent(1);
+    }
+
+    @Test
+    void repliesInReverseOrderServeCallersInArrivalOrder() {
+        var callers = calls(3, semaphore::acquireAsync);
+        List<Question> sent = sent(3);
+        for (int served = 1; served <= 3; served++) {
+            sent.get(3 - served).granted(served);
+            assertThat(callers).filteredOn(CompletableFuture::isDone).isEqualTo(callers.subList(0, served));
+        }
+        store.nothing();
+    }
+
+    @Test
+    void nothingIsRequestedForCallersBehindALargerRequest() {
+        calls(2, semaphore::acquireAsync);
+        calls(1, () -> semaphore.acquireAsync(500));
+        calls(5, semaphore::acquireAsync);
+        sent(2).forEach(request -> request.granted(1));
+        Question large = sent(1).get(0);
+        assertThat(large.owner().mode().weight()).isEqualTo(500);
+        large.granted(2);
+        sent(5);
+    }
+
+    @Test
+    void aSpareGrantIsNotGivenToALargerRequest() {
+        var small = calls(3, semaphore::acquireAsync);
+        var large = calls(1, () -> semaphore.acquireAsync(500));
+        List<Question> sent = sent(3);
+        sent.get(0).granted(1);
+        got(small.get(0)).releaseAsync();
+        sent.get(1).granted(2);
+        sent(1);
+        sent.get(2).granted(3);
+        assertThat(large.get(0)).isNotDone();
+        released(sent.get(2));
+    }
+
+    @Test
+    void theNextCallerUsesTheRequestThatAHandOverHasLeft() {
+        var callers = calls(3, semaphore::acquireAsync);
+        List<Question> sent = sent(3);
+        sent.get(0).granted(1);
+        got(callers.get(0)).releaseAsync();
+        sent.get(1).granted(2);
+        CompletionStage<PermitLease> next = semaphore.acquireAsync();
+        sent.get(2).granted(3);
+        assertThat(got(next).isHeld()).isTrue();
+        store.nothing();
+    }
+
+    @Test
+    void aBusyReplyRefusesNobodyWhileAnotherRequestMayHaveTheLastPermit() {
+        var callers = calls(2, semaphore::tryAcquireAsync);
+        List<Question> sent = sent(2);
+        sent.get(0).busy(1, LEASE);
+        after(millis(100));
+        store.nothing();
+        sent.get(1).granted(1);
+        assertThat(got(callers.get(0))).isPresent();
+        sent(1).get(0).busy(1, LEASE);
+        assertThat(got(callers.get(1))).isEmpty();
+        assertThat(EngineAccess.names(locks)).isOne();
+    }
+
+    @Test
+    void aLostReplyIsUndoneBeforeItsCallerCanBeRefused() {
+        var callers = calls(2, semaphore::tryAcquireAsync);
+        List<Question> sent = sent(2);
+        sent.get(1).unknown();
+        Question undo = store.next("leave");
+        assertThat(undo.owner()).isEqualTo(sent.get(1).owner());
+        sent.get(0).granted(1);
+        sent(1).get(0).busy(1, LEASE);
+        undo.is(true);
+        sent(1).get(0).granted(2);
+        assertThat(callers).allMatch(caller -> got(caller).isPresent());
+    }
+
+    @Test
+    void aFullSemaphoreGetsOneRequestAtATimeUntilPermitsAreFreeAgain() {
+        for (int burst : new int[] {1, 50, 50}) {
+            var callers = calls(burst, semaphore::tryAcquireAsync);
+            sent(1).get(0).busy(1, LEASE);
+            assertThat(callers).allMatch(caller -> got(caller).isEmpty());
+            assertThat(EngineAccess.names(locks)).isZero();
+        }
+        calls(100, semaphore::tryAcquireAsync);
+        for (int window : new int[] {1, 1, 1, 1, 1, 2, 4, 8, 16}) sent(window).forEach(request -> request.granted(2));
+    }
+
+    @Test
+    void onlyOneRequestIsRetriedInAnOutage() {
+        var callers = calls(20, semaphore::tryAcquireAsync);
+        sent(20).forEach(Question::refused);
+        calls(20, semaphore::tryAcquireAsync);
+        after(PATIENCE);
+        sent(1).get(0).refused();
+        assertThat(callers).allMatch(CompletableFuture::isCompletedExceptionally);
+        assertThat(EngineAccess.names(locks)).isZero();
+    }
+
+    @Test
+    void aCancelledCallersRequestIsUndoneAtOnceAndAgainAfterItsGrant() {
+        var callers = calls(2, semaphore::acquireAsync);
+        List<Question> sent = sent(2);
+        callers.get(0).cancel(true);
+        released(sent.get(1));
+        sent.get(1).granted(1);
+        released(sent.get(1));
+        assertThat(callers.get(1)).isNotDone();
+    }
+
+    @Test
+    void aGrantFromBeforeAReconnectIsNotUsed() {
+        var callers = calls(2, semaphore::acquireAsync);
+        List<Question> sent = sent(2);
+        store.resumed();
+        sent.get(1).granted(1);
+        assertThat(callers).noneMatch(CompletableFuture::isDone);
+        released(sent.get(1));
+    }
+
+    @Test
+    void aRevokedGrantIsNotUsed() {
+        var callers = calls(2, semaphore::acquireAsync);
+        List<Question> sent = sent(2);
+        store.revoked(NAME, sent.get(1).owner());
+        sent.get(1).granted(1);
+        assertThat(callers).noneMatch(CompletableFuture::isDone);
+    }
+
+    @Test
+    void aLeaseCountsFromItsRequestAndALateGrantIsNotUsed() {
+        var callers = calls(3, semaphore.withOptions(MANUAL)::acquireAsync);
+        List<Question> sent = sent(3);
+        Duration delay = Duration.ofSeconds(8);
+        after(delay);
+        sent.get(2).granted(1);
+        assertThat(got(callers.get(0)).remaining()).isEqualTo(certain(LEASE, delay));
+        after(delay);
+        sent.get(1).granted(2);
+        assertThat(callers.get(1)).isNotDone();
+        released(sent.get(1));
+    }
+
+    @Test
+    void readersShareOneRequestIfTheyCanShareALease() {
+        DistributedLock read = locks.readWriteLock(NAME).readLock();
+        var readers = calls(200, read::acquireAsync);
+        sent(1).get(0).granted(1);
+        sent(1).get(0).granted(2);
+        assertThat(readers).allMatch(reader -> got(reader).isHeld());
+        calls(200, read.withOptions(MANUAL)::acquireAsync);
+        sent(200);
+    }
+}
