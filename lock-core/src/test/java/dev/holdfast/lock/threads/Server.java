@@ -132,14 +132,13 @@ final class Server {
         });
     }
 
-    /** Waits until nobody holds or waits, in the clients and in the store. Each lease has had one end. */
+    /** Waits until nobody holds or waits, in the clients and in the store. Each lease has had one end, which may be reported before its conversion. */
     void assertIdle() {
         Schedule.await(
                 this,
                 () -> store.size() == 0
                         && clients.stream().allMatch(client -> EngineAccess.names(client) == 0)
-                        && told.ended.get() >= told.acquired.get());
-        assertThat(told.ended.get()).as("ends: %s", this).isEqualTo(told.acquired.get());
+                        && told.ended.get() == told.acquired.get());
     }
 
     /** As {@link #assertIdle()}. Each of so many calls has had one answer. */
