@@ -372,8 +372,10 @@ final class AcquireAttempt {
             mayBeInStore |= reply instanceof Reply.Granted;
             settleYield(reply instanceof Reply.NotHolder, actions);
         }
-        if (!(reply instanceof Reply.Granted) && !owner.mode().kind().isExclusive())
-            client.slowStart.close(resource.name(), client.time.nanos());
+        if (!owner.mode().kind().isExclusive()) {
+            if (!(reply instanceof Reply.Granted)) client.slowStart.close(resource.name(), client.time.nanos());
+            else if (hasEnded()) client.slowStart.narrow(resource.name(), client.time.nanos());
+        }
         if (hasEnded()) {
             CompletableFuture<Boolean> handled =
                     Objects.requireNonNullElseGet(question.handled, CompletableFuture::new);
@@ -397,6 +399,7 @@ final class AcquireAttempt {
             resource.beginParallelLease(owner, granted.grant(), sent.plus(lease), actions);
             state = Phase.ENDED;
         } else {
+            client.slowStart.narrow(resource.name(), client.time.nanos());
             resource.parallel().undo(this, actions);
         }
         resource.continueInParallel(actions);

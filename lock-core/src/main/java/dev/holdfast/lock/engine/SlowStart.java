@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the {@link ParallelAttempts} of a name, like TCP's slow start: a busy reply or a failure closes the window, and each
- * immediate grant after the first few widens it by one. So a full semaphore gets one request at a time.
+ * immediate grant after the first few widens it by one. So a full semaphore gets one request at a time. A grant that no caller
+ * needs halves the window, because local hand-overs serve very short holds faster than the store.
  *
  * <p>The state outlives the {@link LocalResource}, which retires between refused calls. It is kept in a direct-mapped cache; a
  * collision or a lost update changes only the number of commands. Thread-safe.
@@ -22,7 +23,7 @@ final class SlowStart {
     private static final long TTL = Duration.ofSeconds(10).toNanos();
     private static final int SLOTS = 1024;
 
-    private record Window(String name, long closedAt, int size) {}
+    private record Window(String name, long reducedAt, int size) {}
 
     private final AtomicReferenceArray<@Nullable Window> windows = new AtomicReferenceArray<>(SLOTS);
 
@@ -30,10 +31,16 @@ final class SlowStart {
         windows.set(slot(name), new Window(name, now, -SERIAL_GRANTS));
     }
 
+    void narrow(String name, long now) {
+        Window window = find(name, now);
+        windows.set(
+                slot(name), new Window(name, now, ((window == null ? MAX_WINDOW : window.size) - SERIAL_GRANTS) / 2));
+    }
+
     void widen(String name, long now) {
         Window window = find(name, now);
         if (window != null && window.size < MAX_WINDOW)
-            windows.set(slot(name), new Window(name, window.closedAt, window.size + 1));
+            windows.set(slot(name), new Window(name, window.reducedAt, window.size + 1));
     }
 
     /** How many requests may be in flight beside that of the current attempt. */
@@ -44,7 +51,7 @@ final class SlowStart {
 
     private @Nullable Window find(String name, long now) {
         Window window = windows.get(slot(name));
-        return window != null && window.name.equals(name) && now - window.closedAt < TTL ? window : null;
+        return window != null && window.name.equals(name) && now - window.reducedAt < TTL ? window : null;
     }
 
     private static int slot(String name) {

@@ -116,6 +116,16 @@ class ParallelAttemptsTest extends Scripted {
     }
 
     @Test
+    void holdsThatHandOversServeFasterStopTheParallelRequests() {
+        calls(10, () -> semaphore.acquireAsync().thenAccept(PermitLease::releaseAsync));
+        sent(10).forEach(request -> request.granted(1));
+        for (int i = 10; i < store.all.size(); i++) store.next("leave").is(true);
+        assertThat(EngineAccess.names(locks)).isZero();
+        calls(10, semaphore::acquireAsync);
+        sent(1);
+    }
+
+    @Test
     void aBusyReplyRefusesNobodyWhileAnotherRequestMayHaveTheLastPermit() {
         var callers = calls(2, semaphore::tryAcquireAsync);
         List<Question> sent = sent(2);
