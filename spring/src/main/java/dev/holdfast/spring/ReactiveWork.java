@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
@@ -54,12 +55,13 @@ final class ReactiveWork extends BaseSubscriber<Object> {
     private final Context context;
     private final @Nullable ReactiveWork parent;
 
-    /** The guarded calls inside this one, at any depth, that have not ended. */
-    private final Set<ReactiveWork> nested = ConcurrentHashMap.newKeySet();
+    /** The unfinished calls inside the outermost one. Shared, because a set for each call would make recursion quadratic. */
+    private final Set<ReactiveWork> innerCalls;
 
     /** Also keeps the leases reachable, and so renewed, for as long as the work can signal. */
     private final Deque<Runnable> cleanups = new ConcurrentLinkedDeque<>();
 
+    private volatile boolean hasNested;
     private volatile boolean stopped;
     private volatile boolean aborted;
 
@@ -69,15 +71,16 @@ final class ReactiveWork extends BaseSubscriber<Object> {
         this.singleValue = singleValue;
         this.time = time;
         this.parent = caller.contextView().getOrDefault(ReactiveWork.class, null);
+        this.innerCalls = parent == null ? ConcurrentHashMap.newKeySet() : parent.innerCalls;
         this.context = Context.of(caller.contextView()).put(ReactiveWork.class, this);
     }
 
     /** Subscribes to a publisher that acquires, and calls the method if {@link #begin} allows it. */
     void run(Publisher<Object> work) {
-        for (ReactiveWork outer = parent; outer != null; outer = outer.parent) {
-            Set<ReactiveWork> calls = outer.nested;
-            calls.add(this);
-            atEnd(() -> calls.remove(this));
+        if (parent != null) {
+            parent.hasNested = true;
+            innerCalls.add(this);
+            atEnd(() -> innerCalls.remove(this));
         }
         caller.onCancel(this::callerCancelled);
         work.subscribe(this);
@@ -126,12 +129,24 @@ final class ReactiveWork extends BaseSubscriber<Object> {
     }
 
     private boolean isAborted() {
-        return aborted || (parent != null && parent.isAborted());
+        return aborted || isInside(outer -> outer.aborted);
+    }
+
+    private boolean isInside(Predicate<ReactiveWork> call) {
+        for (ReactiveWork outer = parent; outer != null; outer = outer.parent) if (call.test(outer)) return true;
+        return false;
+    }
+
+    /** The unfinished calls inside this one, at any depth, that meet the condition. */
+    private Stream<ReactiveWork> nested(Predicate<ReactiveWork> condition) {
+        return hasNested
+                ? innerCalls.stream().filter(condition).filter(work -> work.isInside(this::equals))
+                : Stream.empty();
     }
 
     /** The grace period is the longest lease in use. Nested calls come and go, so it is computed again when it is due. */
     private void awaitGrace(long cancelledAt) {
-        long grace = Stream.concat(Stream.of(this), nested.stream())
+        long grace = Stream.concat(Stream.of(this), nested(work -> true))
                 .flatMap(work -> work.guards.stream())
                 .mapToLong(guard -> guard.lease().toNanos())
                 .reduce(MIN_GRACE_NANOS, Math::max);
@@ -155,7 +170,7 @@ final class ReactiveWork extends BaseSubscriber<Object> {
         boolean first = stop();
         // Calls that are in their own grace period already. One that is not cancelled has another subscriber, as with
         // cache().
-        for (ReactiveWork work : nested) if (work.caller.isCancelled()) work.stop();
+        nested(work -> work.caller.isCancelled()).forEach(ReactiveWork::stop);
         return first;
     }
 

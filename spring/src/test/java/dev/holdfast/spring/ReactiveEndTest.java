@@ -161,6 +161,31 @@ class ReactiveEndTest {
     }
 
     @Test
+    void aLossSparesTheGracePeriodOfACallBesideIt() {
+        Sinks.Empty<Void> timeout = Sinks.empty();
+        Mono<String> beside = orders.permit(work).timeout(timeout.asMono(), Mono.empty());
+        Sinks.One<String> other = Sinks.one();
+        CompletableFuture<String> result =
+                begin(orders.slow(beside.then(orders.locked(orders.locked(other.asMono())))));
+        timeout.tryEmitEmpty();
+        eventually(() -> other.currentSubscriberCount() == 1);
+        assertLossFails(result);
+        assertThat(reply.currentSubscriberCount()).isOne();
+    }
+
+    @Test
+    void aMethodMayCallItselfForThousandsOfPages() {
+        assertThat(pages(20_000).block(LIMIT)).isEqualTo("last");
+        assertCancelledAndReleased();
+    }
+
+    private Mono<String> pages(int left) {
+        return orders.locked(Mono.defer(() -> left == 0 ? Mono.just("last") : pages(left - 1))
+                .subscribeOn(Schedulers.parallel())
+                .publishOn(Schedulers.parallel()));
+    }
+
+    @Test
     void aLossSparesANestedCallThatIsSharedWithOthers() {
         Mono<String> shared = orders.permit(work).cache();
         assertLossFails(begin(orders.locked(shared)));
