@@ -59,6 +59,9 @@ final class AcquireRequest {
     /** Whether the caller is a candidate of an election. It stands by, so listeners and gauges see no wait. */
     boolean isCandidate;
 
+    /** For how many nanoseconds the caller had waited elsewhere. Set before the request is submitted. */
+    long waitedBefore;
+
     /** The timeout has passed, but the store has not answered yet. Its next answer settles the request. */
     boolean overdue;
 
@@ -164,7 +167,7 @@ final class AcquireRequest {
 
     /** Whether this failure ends a call that began in a long outage. A candidate blocks no request, and stands by as usual. */
     boolean failsFast(Throwable why) {
-        return !isCandidate && client.retries.failsFast(why, startedAt);
+        return !isCandidate && client.retries.failsFast(why, startedAt - waitedBefore);
     }
 
     /** Fails a request that has left its queue. */

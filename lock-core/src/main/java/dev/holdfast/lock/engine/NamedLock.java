@@ -5,6 +5,7 @@ import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.internal.BacklogLock;
 import dev.holdfast.lock.internal.ElectionLock;
 import dev.holdfast.lock.internal.EngineLease;
 import dev.holdfast.lock.spi.Check;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * A lock, or one side of a read/write lock. Each acquire method submits one {@link AcquireRequest}, and waits for it or
  * returns a future.
  */
-public final class NamedLock implements DistributedLock, ElectionLock.Fenced {
+public final class NamedLock implements DistributedLock, ElectionLock.Fenced, BacklogLock {
 
     private final LockClient client;
     private final Subject subject;
@@ -95,6 +96,13 @@ public final class NamedLock implements DistributedLock, ElectionLock.Fenced {
     @Override
     public CompletionStage<LockLease> campaignAsync() {
         return request(null, null).asCandidate().async(LeaseHandle.OfLock::new, Optional::orElseThrow);
+    }
+
+    @Override
+    public CompletionStage<LockLease> acquireAfter(long waitedNanos) {
+        AcquireRequest request = request(null, null);
+        request.waitedBefore = waitedNanos;
+        return request.async(LeaseHandle.OfLock::new, Optional::orElseThrow);
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.holdfast.lock.serial;
 
 import dev.holdfast.lock.DistributedLock;
 import dev.holdfast.lock.LockLease;
+import dev.holdfast.lock.internal.BacklogLock;
 import dev.holdfast.lock.internal.Futures;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,6 +129,7 @@ final class KeyQueue {
 
     void add(Submission<?> submission, long number) {
         submission.number = number;
+        submission.submittedAt = executor.time.nanos();
         waiting.put(number, submission);
     }
 
@@ -163,7 +165,10 @@ final class KeyQueue {
             if (waiting.isEmpty()) cancellation.complete(null);
             return waiting.isEmpty() ? 0 : waiting.lastKey();
         });
-        CompletableFuture<LockLease> acquisition = Futures.ask(lock::acquireAsync);
+        long waited = executor.underMutex(() -> waiting.isEmpty()
+                ? 0
+                : executor.time.nanos() - waiting.firstEntry().getValue().submittedAt);
+        CompletableFuture<LockLease> acquisition = Futures.ask(() -> ((BacklogLock) lock).acquireAfter(waited));
         acquisition.whenComplete((lease, failure) -> {
             executor.underMutex(() -> requestCancellation = null);
             if (lease != null) begin(lease);

@@ -20,6 +20,9 @@ final class Submission<T extends @Nullable Object> {
     /** Its position among all submissions of the executor. Guarded by the executor's mutex. */
     long number;
 
+    /** By the executor's clock. Guarded by its mutex. */
+    long submittedAt;
+
     final CompletableFuture<T> result = new CompletableFuture<>();
     private final Body<T> body;
     private final Interruptible work = new Interruptible();

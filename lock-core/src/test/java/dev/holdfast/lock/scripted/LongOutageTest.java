@@ -9,9 +9,11 @@ import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.internal.ElectionLock;
 import dev.holdfast.lock.scripted.ScriptedStore.Question;
+import dev.holdfast.lock.serial.SerialExecutor;
 import dev.holdfast.lock.testing.Trampoline;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -94,6 +96,23 @@ class LongOutageTest extends Scripted {
     void aNewCallGetsOneAttemptAndOneBackoff() {
         beginLongOutage();
         assertNewCallsFailFast();
+    }
+
+    @Test
+    void aSerialTaskFailsFastOnlyIfItWasSubmittedInALongOutage() {
+        SerialExecutor serial = SerialExecutor.builder(client)
+                .time(time)
+                .executor(new Trampoline())
+                .build();
+        var running = new CompletableFuture<Integer>();
+        serial.submitAsync("key", lease -> running);
+        lastRequest().granted(1);
+        var queued = serial.submit("key", lease -> 2);
+        beginLongOutage();
+        running.complete(1);
+
+        assertWholeTimeout(queued);
+        assertThat(millisUntilFailure(serial.submit("key", lease -> 3))).isEqualTo(50);
     }
 
     @Test
