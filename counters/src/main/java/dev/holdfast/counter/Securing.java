@@ -6,6 +6,7 @@ import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.Durability;
 import dev.holdfast.lock.DurabilityException;
 import dev.holdfast.lock.spi.Copies;
+import java.lang.reflect.Proxy;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
@@ -42,6 +43,8 @@ record Securing(String name, Durability wanted, CounterEngine engine) {
 
     /** The store for one attempt at a change, and for its wait. */
     CounterStore store() {
+        // A dynamic proxy forwards methods that its author never saw, and the returned view would bypass it.
+        if (Proxy.isProxyClass(engine.store.getClass())) return engine.store;
         return engine.store.forDurableChange(name, wanted.timeout()).orElse(engine.store);
     }
 

@@ -95,7 +95,10 @@ final class DurableChange implements CounterStore {
                             || !refusesKeys(refusal)) return CompletableFuture.failedFuture(failure);
                     unmarked = true;
                     return store.run(script, keys, args).thenApply(reply -> {
-                        store.warnOfUnmarkedChanges(refusal);
+                        store.warnOfUnmarkedChanges(
+                                "Redis refuses the keys holdfast:{*}:once:*: " + refusal.getMessage());
+                        if (refusal.getCause() instanceof ErrorReply error
+                                && error.kind() == ErrorReply.Kind.NO_PERMISSION) store.markersAreForbidden();
                         return reply;
                     });
                 });

@@ -53,6 +53,7 @@ public final class RedisCounterStore implements CounterStore {
     private final RedisRegionStore regions = new RedisRegionStore(this);
     private final RedisCounterStore plain;
     private final AtomicBoolean warned = new AtomicBoolean();
+    private volatile boolean usesMarkers = true;
     private volatile boolean closed;
 
     private RedisCounterStore(RedisTransport transport) {
@@ -134,6 +135,7 @@ public final class RedisCounterStore implements CounterStore {
 
     @Override
     public CompletionStage<Copies> secure(String name, Copies wanted, Duration timeout) {
+        warnOfUnmarkedChanges("the CounterStore's wrapper is a dynamic proxy, or does not forward forDurableChange");
         return rewriteThenWait(Keys.of(name, "count"), wanted, timeout).thenApply(Waited::reached);
     }
 
@@ -144,16 +146,22 @@ public final class RedisCounterStore implements CounterStore {
 
     @Override
     public Optional<CounterStore> forDurableChange(String name, Duration timeout) {
+        if (!usesMarkers) return Optional.empty();
         return Optional.of(new DurableChange(this, Keys.of(name, DurableChange.MARKER + RequestIds.next()), timeout));
     }
 
-    void warnOfUnmarkedChanges(BackendUnavailableException refusal) {
+    /** Ends the use of markers: each further refusal would keep an alert firing. */
+    void markersAreForbidden() {
+        usesMarkers = false;
+    }
+
+    void warnOfUnmarkedChanges(String reason) {
         if (warned.compareAndSet(false, true))
             AsyncLog.of(RedisCounterStore.class.getName())
                     .log(
                             System.Logger.Level.WARNING,
-                            "a failover during the WAIT of a durable counter can lose a change unnoticed, because Redis refuses"
-                                    + " the keys holdfast:{*}:once:*: " + refusal.getMessage());
+                            "a failover during the WAIT of a durable counter can lose a change unnoticed, because "
+                                    + reason);
     }
 
     /** Waiting for disks needs {@code WAITAOF}. */

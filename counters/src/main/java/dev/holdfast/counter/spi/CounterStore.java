@@ -77,7 +77,8 @@ public interface CounterStore extends AutoCloseable {
     /**
      * Returns a view for one change and its wait: one call of {@link #apply}, {@link #initialize} or an operation of {@link
      * #reservations}, and then {@link #secure}. That wait reports no copies unless the server that confirms it has this very change,
-     * which a promoted replica may not. A wrapper should forward this method. No I/O.
+     * which a promoted replica may not. A wrapper should forward this method and wrap the view, which would otherwise bypass it. It is
+     * not called on a dynamic proxy. No I/O.
      *
      * @param name the counter
      * @param timeout that of the wait
