@@ -1,6 +1,7 @@
 package dev.holdfast.counter;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -239,6 +240,29 @@ public interface AtomicCounter {
      * @return a stage that completes with what {@code expireAfter} returns
      */
     CompletionStage<Boolean> expireAfterAsync(Duration expiry);
+
+    /**
+     * Returns the time until the counter expires, by the store's clock. For a {@linkplain CounterOptions#withFixedExpiry
+     * fixed window}, that is when a rejected caller may retry.
+     *
+     * <p>Changes neither the value nor the TTL, so it is retried within the client's patience whatever the options. It
+     * does not wait for this client's other calls on the counter: call it after an asynchronous write has completed.
+     *
+     * @return the remaining TTL, never negative; empty if the counter is unset, has expired, or has no TTL
+     */
+    default Optional<Duration> remainingTtl() {
+        throw new UnsupportedOperationException("this counter does not report its TTL: " + name());
+    }
+
+    /**
+     * As {@link #remainingTtl}, without blocking.
+     *
+     * @return a stage that completes with what {@code remainingTtl} returns
+     */
+    default CompletionStage<Optional<Duration>> remainingTtlAsync() {
+        throw new UnsupportedOperationException("this counter does not report its TTL: " + name());
+    }
+
     /**
      * Sets the value if the counter was never set, or was {@linkplain #reset reset} or has expired since. For stock and
      * other counters that every instance fills when it starts: only the first one does.

@@ -4,6 +4,7 @@ import dev.holdfast.counter.spi.Answer;
 import dev.holdfast.counter.spi.Operation;
 import dev.holdfast.lock.internal.Futures;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -131,6 +132,20 @@ final class StoredCounter implements AtomicCounter {
     @Override
     public CompletionStage<Boolean> expireAfterAsync(Duration expiry) {
         return submit(expire(expiry), Answer.Done::changed);
+    }
+
+    @Override
+    public Optional<Duration> remainingTtl() {
+        return engine.steps.await(readTtl());
+    }
+
+    @Override
+    public CompletionStage<Optional<Duration>> remainingTtlAsync() {
+        return engine.steps.async(readTtl());
+    }
+
+    private CompletionStage<Optional<Duration>> readTtl() {
+        return engine.steps.repeatable("counter \"" + name + '"', () -> engine.store.remainingTtl(name));
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.holdfast.counter.spi.Ticket;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,10 @@ final class CounterEntry extends ExpiringMap.Item {
     /** Returns whether the session is new. */
     boolean open(String session, Duration retention, long now) {
         return sessions.putIfAbsent(session, new SessionState(0, null, now + retention.toNanos())) == null;
+    }
+
+    Optional<Duration> remainingTtl(long now) {
+        return expiresAt == null ? Optional.empty() : Optional.of(Duration.ofNanos(expiresAt - now));
     }
 
     Answer initialize(long first, long expiry, long now) {

@@ -14,6 +14,7 @@ import dev.holdfast.counter.spi.WindowStore;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -69,6 +70,11 @@ public final class InMemoryCounterStore implements CounterStore {
     public CompletionStage<Void> openSession(String name, String session, Duration retention) {
         return entries.step(name, (entry, now) -> entry.open(session, retention, now))
                 .thenApply(isNew -> null);
+    }
+
+    @Override
+    public CompletionStage<Optional<Duration>> remainingTtl(String name) {
+        return entries.step(name, CounterEntry::remainingTtl);
     }
 
     @Override

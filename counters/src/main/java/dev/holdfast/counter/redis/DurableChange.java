@@ -13,6 +13,7 @@ import dev.holdfast.redis.internal.ErrorReply;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -55,6 +56,11 @@ final class DurableChange implements CounterStore {
     @Override
     public CompletionStage<Answer> apply(Request request) {
         return RedisCounterStore.apply(this::run, request);
+    }
+
+    @Override
+    public CompletionStage<Optional<Duration>> remainingTtl(String name) {
+        return store.remainingTtl(name);
     }
 
     @Override

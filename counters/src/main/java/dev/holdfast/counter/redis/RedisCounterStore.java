@@ -123,6 +123,15 @@ public final class RedisCounterStore implements CounterStore {
     }
 
     @Override
+    public CompletionStage<Optional<Duration>> remainingTtl(String name) {
+        return run(Verb.REMAINING_TTL, List.of(Keys.of(name, "count")), List.of())
+                .thenApply(reply -> {
+                    long millis = Long.parseLong(reply.get(0));
+                    return millis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis));
+                });
+    }
+
+    @Override
     public CompletionStage<Answer> initialize(String name, long value, Duration expiry) {
         return initialize(this::run, name, value, expiry);
     }

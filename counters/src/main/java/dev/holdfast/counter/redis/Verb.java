@@ -24,6 +24,8 @@ record Verb(Scripts scripts, boolean bounded, List<String> operands) {
 
     static final Script PLAIN_ADD = ADD.plain;
     static final Script INITIALIZE = Scripts.of("counter_initialize.lua").plain;
+    static final Script REMAINING_TTL =
+            Script.load(Verb.class, "counter_remaining.lua").allowOom().asReading();
     static final Script SECURE =
             Script.load(Verb.class, "counter_secure.lua").allowOom().asUpkeep();
 

@@ -61,6 +61,16 @@ public interface CounterStore extends AutoCloseable {
     }
 
     /**
+     * Reads the time until a counter expires, and changes nothing. A wrapper should forward this method.
+     *
+     * @param name the counter
+     * @return the remaining TTL, never negative; empty if there is no such counter, or it has no TTL
+     */
+    default CompletionStage<Optional<Duration>> remainingTtl(String name) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this store does not report TTLs"));
+    }
+
+    /**
      * Waits until all earlier changes of a counter have the required copies, or the timeout expires. Delays no other
      * request. May be repeated.
      *
@@ -100,8 +110,8 @@ public interface CounterStore extends AutoCloseable {
 
     /**
      * {@return a view of this store in which the name of a counter is its key, exactly as given} Other programs may count
-     * on these keys too. The view supports {@link #apply} without a ticket, {@link #initialize} and {@link #secure}, and is
-     * closed with this store. No I/O.
+     * on these keys too. The view supports {@link #apply} without a ticket, {@link #initialize}, {@link #remainingTtl} and
+     * {@link #secure}, and is closed with this store. No I/O.
      *
      * @throws UnsupportedOperationException if this store has none
      */

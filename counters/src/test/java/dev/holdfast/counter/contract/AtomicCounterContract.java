@@ -255,6 +255,28 @@ public abstract class AtomicCounterContract extends NounContract {
         assertThat(counter.increment()).isEqualTo(1);
     }
 
+    @ParameterizedTest
+    @MethodSource("bothModes")
+    void theRemainingTtlCountsDownAndReadingDoesNotRestartIt(CounterOptions mode) {
+        Duration longest = AtomicCounter.MAX_EXPIRY;
+        AtomicCounter own = client().counter(name, mode.withExpiry(longest));
+        own.increment();
+        assertThat(own.remainingTtl().orElseThrow()).isBetween(longest.minusHours(1), longest);
+        fixture.until(() -> own.remainingTtl().orElseThrow().compareTo(longest.minusMillis(50)) < 0);
+        assertThat(result(own.remainingTtlAsync()).orElseThrow()).isLessThan(longest.minusMillis(50));
+        assertThat(own.get()).isOne();
+    }
+
+    @Test
+    void anUnsetPermanentOrExpiredCounterHasNoRemainingTtl() {
+        assertThat(counter.remainingTtl()).isEmpty();
+        assertThat(counter.initialize(5)).isEqualTo(5);
+        assertThat(counter.remainingTtl()).isEmpty();
+        counter.expireAfter(Duration.ofMillis(50));
+        fixture.until(() -> counter.get() == 0);
+        assertThat(counter.remainingTtl()).isEmpty();
+    }
+
     @Test
     void writesKeepAnExpiry() {
         Counters client = client();

@@ -84,6 +84,7 @@ final class NounTour {
                 new Operation.Expire(LONG),
                 new Operation.Reset())) apply(store, each);
         join(store.initialize("first", 7, Duration.ZERO));
+        join(store.remainingTtl("first"));
         server.command("RPUSH", namespace + "holdfast:{other}:count", "no number");
         join(store.apply(new Request("other", new Operation.Get(), Duration.ZERO, null)));
     }

@@ -51,6 +51,7 @@ class PlainCounterTest extends ThroughAProxy {
         assertThat(counter.compareAndSet(43, 50)).isTrue();
         assertThat(server.command("GET", key)).isEqualTo("50");
         assertThat(Long.parseLong(server.command("TTL", key))).isPositive();
+        assertThat(counter.remainingTtl().orElseThrow().toSeconds()).isBetween(1L, 1000L);
         assertThat(server.command("KEYS", "*")).isEqualTo(key);
     }
 
