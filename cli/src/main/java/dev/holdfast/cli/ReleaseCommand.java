@@ -1,11 +1,13 @@
 package dev.holdfast.cli;
 
+import dev.holdfast.cli.show.InspectionText;
 import dev.holdfast.cli.show.NameKind;
 import dev.holdfast.cli.text.Console;
 import dev.holdfast.lock.inspect.Inspection.Holder;
 import dev.holdfast.lock.inspect.Inspector;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -54,18 +56,31 @@ final class ReleaseCommand implements Callable<Integer> {
             description = "How long to wait for the holder to release. Default: 10s, or 0 with --force.")
     private @Nullable Duration ask;
 
-    @Option(names = "--force", description = "Force the release, after waiting for --ask if given.")
+    @Option(
+            names = "--force",
+            description = "Revoke all holders, after waiting for --ask if given, and list them on standard error.")
     private boolean force;
+
+    @Option(
+            names = "--holder",
+            paramLabel = "ID",
+            description = "With --force, revoke only this holder. \"holdfast inspect\" shows the ids.")
+    private @Nullable String holderId;
 
     @Override
     public Integer call() throws InterruptedException {
+        if (holderId != null && (!force || (ask != null && !ask.isZero())))
+            throw Failure.usage("--holder needs --force without --ask, because a release request goes to all holders");
         try (LockStore locks = LockStore.open(server)) {
             Inspector clients = locks.clients();
             Map<NameKind, List<Holder>> held = new EnumMap<>(NameKind.class);
-            for (NameKind each : kinds.kinds()) held.put(each, clients.holders(each.kind(), name));
+            for (NameKind each : kinds.kinds()) held.put(each, selected(clients.holders(each.kind(), name)));
             held.values().removeIf(List::isEmpty);
             if (held.isEmpty()) {
-                Console.message("nobody holds " + name);
+                Console.message(
+                        holderId == null
+                                ? "nobody holds " + name
+                                : name + " has no holder " + holderId + "; \"holdfast inspect\" shows the ids");
                 return ExitCode.NEGATIVE;
             }
             // Whoever means a lock must not lose all permits of a semaphore that happens to have its name.
@@ -83,8 +98,25 @@ final class ReleaseCommand implements Callable<Integer> {
                         name + " is still held by " + holders.get(0).origin() + "; use --force to force the release");
                 return ExitCode.BUSY;
             }
-            for (Holder holder : holders) clients.forceRelease(holder, by);
+            revoke(clients, holders);
             return 0;
+        }
+    }
+
+    private List<Holder> selected(List<Holder> holders) {
+        return holders.stream()
+                .filter(holder -> holderId == null || holderId.equals(InspectionText.id(holder)))
+                .toList();
+    }
+
+    private void revoke(Inspector clients, List<Holder> holders) {
+        // Readers of one client may share a lease, which the first call revokes for all of them.
+        Set<String> revoked = new HashSet<>();
+        for (Holder holder : holders) {
+            if (clients.forceRelease(holder, by)) revoked.add(holder.id());
+            String outcome =
+                    revoked.contains(holder.id()) ? "revoked " + name + " from " : name + " is no longer held by ";
+            Console.message(outcome + InspectionText.describe(holder));
         }
     }
 

@@ -151,6 +151,57 @@ class ShowTest {
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
+    void aForcedReleaseRevokesTheSelectedHolderOrAllAndReportsThem() throws InterruptedException {
+        try (PermitLease hung = locks.semaphore("pool", 4).acquire()) {
+            String id = JsonParser.parseString(
+                            holdfast("inspect", "pool", "--json").text())
+                    .getAsJsonObject()
+                    .getAsJsonArray("holders")
+                    .get(0)
+                    .getAsJsonObject()
+                    .get("id")
+                    .getAsString();
+            assertThat(id).matches("\\d+@[\\w-]{6}");
+            assertThat(holdfast("inspect", "pool").text()).contains(", id " + id);
+            try (PermitLease second = locks.semaphore("pool", 4).acquire();
+                    PermitLease third = locks.semaphore("pool", 4).acquire()) {
+                assertThat(holdfast("release", "pool", "--by=me", "--holder", id)
+                                .exitCode())
+                        .isEqualTo(ExitCode.USAGE);
+                assertThat(holdfast("release", "pool", "--by=me", "--force", "--ask=1s", "--holder", id)
+                                .exitCode())
+                        .isEqualTo(ExitCode.USAGE);
+                assertThat(forcedRelease("pool --holder " + id))
+                        .singleElement()
+                        .asString()
+                        .contains("shop", "1 permit", id);
+                await().until(() -> !hung.isHeld());
+                for (String unknown : List.of(id, ""))
+                    assertThat(holdfast("release", "pool", "--by=me", "--force", "--holder", unknown)
+                                    .exitCode())
+                            .isEqualTo(ExitCode.NEGATIVE);
+                assertThat(forcedRelease("pool"))
+                        .hasSize(2)
+                        .allMatch(line -> line.startsWith("holdfast: revoked pool from "));
+                await().until(() -> !second.isHeld() && !third.isHeld());
+            }
+        }
+    }
+
+    /** Returns the lines on standard error. */
+    private List<String> forcedRelease(String arguments) {
+        String script = "exec \"$0\" release --by me --force " + arguments + " >/dev/null";
+        try (Invocation release = Invocation.start(
+                server,
+                directory,
+                List.of("sh", "-c", script, Invocation.launcher(directory).toString()))) {
+            assertThat(release.exitCode()).isZero();
+            return release.output().lines().toList();
+        }
+    }
+
+    @Test
     void inspectAndReleaseLookAtAllKindsUnlessOneIsNamed() throws InterruptedException {
         assertThat(holdfast("inspect", "gateway").text()).contains("held by nobody");
         try (PermitLease permit = locks.semaphore("gateway", 8).acquire()) {

@@ -90,6 +90,7 @@ public final class Json {
         for (Inspection.Holder holder : inspection.holders()) {
             json.beginObject();
             write(json, holder.origin());
+            json.name("id").value(InspectionText.id(holder));
             json.name("side").value(holder.subject().kind().name().toLowerCase(Locale.ROOT));
             json.name("permits").value(holder.permits());
             if (holder.fencingToken().isPresent())
