@@ -162,7 +162,7 @@ final class RacesPageTest {
         List<String> pieces =
                 JAVA.matcher(pages).results().map(block -> block.group(1)).toList();
         assertThat(pieces).hasSizeGreaterThan(15);
-        return String.join("\n", pieces);
+        return String.join("\n", pieces).replaceAll("(?m)^import .*", "");
     }
 
     @Test

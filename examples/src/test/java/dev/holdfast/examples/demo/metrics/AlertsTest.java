@@ -35,13 +35,15 @@ final class AlertsTest {
                 .containsExactlyElementsOf(alerts.stream()
                         .map(alert -> alert.toLowerCase(Locale.ROOT))
                         .toList());
-        assertThat(found(Pattern.compile("\n## (\\w+)\n"), "../runbook.md"))
-                .containsExactlyInAnyOrderElementsOf(alerts);
+        List<String> sections = found(Pattern.compile("\n## (\\w+)\n"), "../runbook.md");
+        assertThat(sections).containsExactlyInAnyOrderElementsOf(alerts);
         List<String> severities = found(Pattern.compile("severity: (\\w+)"), "alerts.yml");
         String runbook = Files.readString(Dashboard.DIRECTORY.resolve("../runbook.md"));
+        assertThat(runbook).contains("The first three are critical, the others warnings.");
         for (int i = 0; i < alerts.size(); i++)
-            assertThat(runbook)
-                    .contains("(#%s) | %s |".formatted(alerts.get(i).toLowerCase(Locale.ROOT), severities.get(i)));
+            assertThat(severities.get(i))
+                    .as(alerts.get(i))
+                    .isEqualTo(sections.indexOf(alerts.get(i)) < 3 ? "critical" : "warning");
         assertThat(found(Pattern.compile("(summary|description): \\S"), "alerts.yml"))
                 .hasSize(2 * alerts.size());
     }

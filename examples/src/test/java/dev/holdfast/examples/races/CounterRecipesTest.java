@@ -1,0 +1,183 @@
+package dev.holdfast.examples.races;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.holdfast.Holdfast;
+import dev.holdfast.counter.BoundedCounter;
+import dev.holdfast.counter.Reservation;
+import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.rig.LocalRedis;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the recipes of {@code docs/counters.md}, as printed there, through a change of their settings and an outage. */
+@Tag("long")
+final class CounterRecipesTest {
+
+    private static final String PROGRAM = """
+            import dev.holdfast.*;
+            import dev.holdfast.counter.*;
+            import dev.holdfast.counter.window.*;
+            import java.time.Duration;
+            import java.util.*;
+            public record Recipe(Holdfast holdfast, Runnable work, List<String> events)
+                    implements java.util.function.Supplier<Object> {
+                public Object get() {
+                    CODE
+                }
+            }
+            """;
+
+    /** With the shortest retention, which is twice the patience, in place of 5 minutes. */
+    private static final String WEBHOOK = """
+            new Order() {
+                public String reservationId() { return "ID"; }
+                public boolean isSold() { return events.contains("sold"); }
+                public void markSold() { events.add("sold"); }
+                public void refund() { events.add("refunded"); }
+            }.onPaid(holdfast.counters().bounded("stock:4711", 0, Long.MAX_VALUE,
+                    CounterOptions.defaults().withSessionRetention(CounterOptions.MIN_RETENTION)));
+            """;
+
+    private final LocalRedis server = LocalRedis.startProcess();
+    private final Holdfast holdfast =
+            Holdfast.builder(server.uri()).patience(Duration.ofSeconds(1)).connect();
+    private final BoundedCounter stock = holdfast.bounded("stock:4711", 0, Long.MAX_VALUE);
+    private final List<String> events = new ArrayList<>();
+    private final List<URLClassLoader> loaders = new ArrayList<>();
+    private Runnable work = () -> events.add("worked");
+
+    @TempDir
+    Path directory;
+
+    @AfterEach
+    void close() throws IOException {
+        try (server) {
+            holdfast.close();
+        }
+        for (URLClassLoader loader : loaders) loader.close();
+    }
+
+    @Test
+    void aFullFixedWindowSaysWhenToRetry() throws Exception {
+        Supplier<?> call = compile(block("remainingTtl"), "retryAfter");
+        holdfast.counter("calls:42").set(99);
+        assertThat(call.get()).isEqualTo(Duration.ZERO);
+        assertThat((Duration) call.get()).isPositive().isLessThanOrEqualTo(Duration.ofMinutes(1));
+        assertThat(events).containsExactly("worked");
+        assertFailsWithoutRedis(call);
+    }
+
+    @Test
+    void oldAndNewLoginWindowsWorkSideBySide() throws Exception {
+        Supplier<?> old = compile(block("logins"), "allowed");
+        Supplier<?> longer = compile(block("logins").replace("(15)", "(30)"), "allowed");
+        for (int attempt = 1; attempt <= 6; attempt++) {
+            assertThat(old.get()).isEqualTo(attempt <= 5);
+            assertThat(longer.get()).isEqualTo(attempt <= 5);
+        }
+        assertFailsWithoutRedis(longer);
+    }
+
+    @Test
+    void aQuotaBelowItsUsageRejectsUntilThereIsRoom() throws Exception {
+        Supplier<?> old = compile(block("withinQuota"), "withinQuota");
+        Supplier<?> lowered = compile(block("withinQuota").replace("100", "2"), "withinQuota");
+        for (int i = 0; i < 3; i++) assertThat(old.get()).isEqualTo(true);
+        assertThat(lowered.get()).isEqualTo(false);
+        assertThat(holdfast.counter("quota:alice").add(-2)).isOne();
+        assertThat(lowered.get()).isEqualTo(true);
+        assertThat(lowered.get()).isEqualTo(false);
+        assertFailsWithoutRedis(lowered);
+    }
+
+    @Test
+    void aCartThatIsAbandonedAfterADeliveryReturnsToStock() throws Exception {
+        Supplier<?> buyTwo = compile(block("stock.reserve"), "sold");
+        work = () -> {
+            assertThat(stock.tryAdd(500).isComplete()).isTrue();
+            throw new IllegalStateException("abandoned");
+        };
+        assertThatThrownBy(buyTwo::get).hasMessage("abandoned");
+        assertThat(stock.get()).isEqualTo(1_499);
+        work = () -> events.add("paid");
+        assertThat(buyTwo.get()).isEqualTo(true);
+        assertThat(stock.get()).isEqualTo(1_497);
+        assertFailsWithoutRedis(buyTwo);
+    }
+
+    @Test
+    void aLateDuplicateOfAWebhookRefundsNoSoldUnit() throws Exception {
+        String id = reserveLastUnit(Duration.ofMinutes(10));
+        Supplier<?> webhook = webhook(id);
+        assertThat(webhook.get()).isEqualTo(List.of("sold"));
+        await().until(() -> stock.reservation(id).commit() == Reservation.Settlement.LAPSED);
+        assertThat(webhook.get()).isEqualTo(List.of("sold"));
+        assertThat(stock.get()).isZero();
+    }
+
+    @Test
+    void aWebhookRefundsAnExpiredReservationButNotDuringAnOutage() throws Exception {
+        Supplier<?> webhook = webhook(reserveLastUnit(BoundedCounter.MIN_LEASE));
+        await().until(() -> stock.get() == 1);
+        assertThat(webhook.get()).isEqualTo(List.of("refunded"));
+        assertFailsWithoutRedis(webhook);
+    }
+
+    private String reserveLastUnit(Duration lease) {
+        holdfast.counter(stock.name()).set(1);
+        return stock.reserve(1, lease).orElseThrow().id();
+    }
+
+    private Supplier<?> webhook(String id) throws Exception {
+        return compile(block("onPaid") + WEBHOOK.replace("ID", id), "events");
+    }
+
+    private void assertFailsWithoutRedis(Supplier<?> recipe) {
+        events.clear();
+        server.kill();
+        assertThatThrownBy(recipe::get)
+                .isInstanceOfAny(BackendUnavailableException.class, OutcomeUnknownException.class);
+        assertThat(events).isEmpty();
+    }
+
+    private static String block(String containing) throws IOException {
+        return Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
+                .matcher(Files.readString(Path.of("../docs/counters.md")))
+                .results()
+                .map(block -> block.group(1).replaceAll("(?m)^import .*", ""))
+                .filter(code -> code.contains(containing))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private Supplier<?> compile(String code, String result) throws Exception {
+        Path classes = Files.createTempDirectory(directory, "recipe");
+        Path source = Files.writeString(
+                classes.resolve("Recipe.java"), PROGRAM.replace("CODE", code + "return " + result + ";"));
+        String[] arguments = {"-proc:none", "-cp", System.getProperty("java.class.path"), source.toString()};
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments))
+                .isZero();
+        URLClassLoader loader = new URLClassLoader(new URL[] {classes.toUri().toURL()});
+        loaders.add(loader);
+        return (Supplier<?>) loader.loadClass("Recipe")
+                .getConstructor(Holdfast.class, Runnable.class, List.class)
+                .newInstance(holdfast, (Runnable) () -> work.run(), events);
+    }
+}
