@@ -243,8 +243,9 @@ public final class Locks implements AutoCloseable {
         /**
          * Sets for how long the last fencing token of a name is kept after its release. Default: 48 h.
          *
-         * <p>Redis needs some 90 bytes for each name during that time. Shorten it if you lock many names once each, such as order
+         * <p>Redis needs about 145 bytes for each name during that time. Shorten it if you lock many names once each, such as order
          * ids. After it the server's clock alone makes tokens grow, so choose more than that clock may ever be set back by.
+         * With 48 h, a client that locks about 10 000 different names within an hour logs one warning.
          *
          * <p>A shorter time costs one more command for each release, for which nobody waits. If it does not arrive, as when the
          * process ends, the token is kept for 48 h. So is that of a lease that is released within its minimum hold.

@@ -7,6 +7,7 @@ import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockListener;
 import dev.holdfast.lock.LockListener.Arrival;
 import dev.holdfast.lock.LockTracer;
+import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.Occupancy;
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.AskedAt;
@@ -106,6 +107,7 @@ public final class LockClient implements GrantListener, LeaseHolder {
     final Duration patience;
     final boolean isPatienceSet;
     final Duration tokenMemory;
+    private final TokenMemoryWarning tokenMemoryWarning;
     final ClaimLength claims;
     final SharedNames sharedNames;
     public final ClientQueries inquiries;
@@ -193,6 +195,7 @@ public final class LockClient implements GrantListener, LeaseHolder {
         this.patience = retries.patience();
         isPatienceSet = patience != null;
         this.tokenMemory = tokenMemory;
+        tokenMemoryWarning = new TokenMemoryWarning(!isPlain && tokenMemory.equals(Locks.MAX_TOKEN_MEMORY));
         this.callbacks = callbacks;
         completions = BoundedExecutor.of(callbacks);
         events = new EventQueue("a LockListener or LockTracer", callbacks, LISTENER_THREADS, LISTENER_BACKLOG);
@@ -267,7 +270,7 @@ public final class LockClient implements GrantListener, LeaseHolder {
             return;
         }
         try {
-            while (!resource(request.subject).submit(request)) Thread.onSpinWait();
+            while (!resource(request).submit(request)) Thread.onSpinWait();
         } catch (Throwable e) {
             // The caller gets this exception, so nobody would take a later grant.
             cancel(request);
@@ -279,13 +282,16 @@ public final class LockClient implements GrantListener, LeaseHolder {
 
     /** Hands the request a grant that the store made directly, without the queue of the resource. */
     void adopt(AcquireRequest request, OwnerId owner, long grant, Deadline deadline, Arrival arrival) {
-        while (!resource(request.subject).adopt(request, owner, grant, deadline, arrival)) Thread.onSpinWait();
+        while (!resource(request).adopt(request, owner, grant, deadline, arrival)) Thread.onSpinWait();
         if (closed) revokeAll();
     }
 
-    private LocalResource resource(Subject subject) {
+    private LocalResource resource(AcquireRequest request) {
+        Subject subject = request.subject;
         LocalResource known = resources.get(subject);
-        return known != null ? known : resources.computeIfAbsent(subject, absent -> new LocalResource(this, absent));
+        if (known != null) return known;
+        tokenMemoryWarning.count(subject.name(), request.startedAt);
+        return resources.computeIfAbsent(subject, absent -> new LocalResource(this, absent));
     }
 
     /** Cancels a request in whatever state it is. */
