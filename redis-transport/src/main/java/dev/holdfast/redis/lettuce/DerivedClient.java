@@ -9,6 +9,7 @@ import io.lettuce.core.event.command.CommandListener;
 import io.lettuce.core.resource.ClientResources;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Field;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -26,10 +27,10 @@ final class DerivedClient {
     private final RedisClient client;
 
     /** @param uri the default server; null for none */
-    DerivedClient(AbstractRedisClient application, @Nullable RedisURI uri) {
+    DerivedClient(AbstractRedisClient application, @Nullable RedisURI uri, Duration handshakeTimeout) {
         ClientResources theirs = application.getResources();
         // Not by mutate(): the copy would stop the application's threads when it is shut down.
-        ClientResources resources = ClientResources.builder()
+        ClientResources.Builder resources = ClientResources.builder()
                 .eventLoopGroupProvider(theirs.eventLoopGroupProvider())
                 .eventExecutorGroup(theirs.eventExecutorGroup())
                 .timer(theirs.timer())
@@ -40,9 +41,10 @@ final class DerivedClient {
                 .tracing(theirs.tracing())
                 .commandLatencyRecorder(theirs.commandLatencyRecorder())
                 .commandLatencyPublisherOptions(DefaultEventPublisherOptions.disabled())
-                .reconnectDelay(ManagedClient.RECONNECT_DELAY)
-                .build();
-        client = uri == null ? RedisClient.create(resources) : RedisClient.create(resources, uri);
+                .reconnectDelay(ManagedClient.RECONNECT_DELAY);
+        client = uri == null || SentinelConnector.namesSentinels(uri)
+                ? new AsyncOnlyClient(resources.build(), new RedisURI())
+                : new UriFollowingClient(resources, theirs.socketAddressResolver(), uri, handshakeTimeout);
         client.setOptions(ManagedClient.withRequiredOptions(application.getOptions()));
         if (read(application, AbstractRedisClient.class, "commandListeners") instanceof List<?> listeners)
             listeners.forEach(listener -> client.addListener((CommandListener) listener));

@@ -150,14 +150,13 @@ public final class LettuceTransport extends ForwardingTransport {
         ConnectAttempt attempt = ConnectAttempt.now(target, Builder.CONNECT_TIMEOUT, LettuceTransport::serverError);
         if (uri == null) return new LettuceTransport(connect(attempt, client, null, commandTimeout), () -> {});
         Duration timeout = timeout(commandTimeout, uri.getTimeout());
-        RedisURI ours = RedisUris.withHandshakeTimeout(uri, attempt.timeout());
-        return over(new DerivedClient(client, ours), derived -> {
+        return over(new DerivedClient(client, uri, attempt.timeout()), derived -> {
             try {
-                return connect(attempt, derived, ours, timeout);
+                return connect(attempt, derived, uri, timeout);
             } catch (BackendUnavailableException e) {
                 // Unlike the attempt, Lettuce's handshake timer counts the time in which a starting JVM loads classes.
                 if (!isHandshakeTimeout(e) || attempt.remaining() <= 0) throw e;
-                return connect(attempt, derived, ours, timeout);
+                return connect(attempt, derived, uri, timeout);
             }
         });
     }
@@ -223,7 +222,9 @@ public final class LettuceTransport extends ForwardingTransport {
         // These have the credentials and the encryption of the seed through which they were found.
         List<RedisURI> nodes = attempt.open(() -> urisOf(client), known -> {});
         Duration timeout = timeout(commandTimeout, nodes.get(0).getTimeout());
-        return over(new DerivedClient(client, null), derived -> connectCluster(attempt, derived, nodes, timeout));
+        return over(
+                new DerivedClient(client, null, attempt.timeout()),
+                derived -> connectCluster(attempt, derived, nodes, timeout));
     }
 
     private static Duration timeout(@Nullable Duration given, Duration ofClient) {

@@ -59,7 +59,7 @@ final class ManagedClient {
 
     ManagedClient(RedisURI uri, Certificates certificates, Duration connectTimeout, SharedEventLoop eventLoop) {
         this.eventLoop = eventLoop;
-        client = RedisClient.create(eventLoop.acquire(), uri);
+        client = new AsyncOnlyClient(eventLoop.acquire(), uri);
         client.setOptions(options(certificates, connectTimeout));
     }
 

@@ -100,6 +100,23 @@ class ForeignOptionsTest {
     }
 
     @Test
+    void laterChangesOfTheClientsUriApply() {
+        RedisURI uri = RedisURI.create(proxy.uri());
+        try (RedisClient own = RedisClient.create(uri);
+                RedisTransport transport = LettuceTransport.of(own)) {
+            uri.setPort(server.port());
+            proxy.close();
+            Awaitility.await()
+                    .ignoreExceptions()
+                    .until(() -> ask(transport).join().contains("here"));
+            server.command("ACL", "SETUSER", "rotated", "on", ">secret", "~*", "&*", "+@all");
+            uri.applyAuthentication(RedisURI.create(server.uri("rotated", "secret")));
+            transport.subscribe("news", message -> {}, () -> {});
+            assertThat(server.command("CLIENT", "LIST")).contains("user=rotated");
+        }
+    }
+
+    @Test
     void theClientsTimerRetainsNoAnsweredCommands() {
         try (RedisTransport transport = LettuceTransport.of(client, Duration.ofSeconds(20))) {
             for (int i = 0; i < 100; i++) ask(transport).join();
