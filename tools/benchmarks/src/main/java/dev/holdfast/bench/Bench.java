@@ -304,6 +304,9 @@ public final class Bench implements Callable<Integer> {
             if (!(delay >= 0 && delay <= 1_000)) throw bad("--delay must be from 0 to 1000 ms, not " + delay);
             works.addAll(delay == 0 ? Works.all() : Works.delayed(delay));
         }
+        // Some have a latency of their own, which the user may not want and some addresses do not allow.
+        if (usedDelays().equals(List.of(0.0)) && (only.isEmpty() || redis != null))
+            works.removeIf(work -> work.delay() > 0);
         works.removeIf(work -> !isChosen(work.id()));
         if (isOverview()) works.replaceAll(Work::overviewContenders);
         else if (quick && libraries.isEmpty()) works.replaceAll(Work::mainContenders);

@@ -27,6 +27,8 @@ public enum Metric {
     SERVER_LOAD("server CPU", "%"),
     HEAP("heap per item", "bytes"),
     READY("ready after", "ms"),
+    /** CPU time of a new JVM until its first lock, on all threads. */
+    START_CPU("CPU until ready", "ms"),
     LONGEST_WAIT("longest wait", "ms"),
     /** Commands that a fleet sends to all servers and Sentinels, without those inside scripts. */
     COMMAND_RATE("commands/s", ""),

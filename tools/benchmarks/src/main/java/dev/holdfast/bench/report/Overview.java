@@ -7,6 +7,7 @@ import static dev.holdfast.bench.subject.Subject.LETTUCE;
 import static dev.holdfast.bench.subject.Subject.REDISSON;
 import static dev.holdfast.bench.subject.Subject.REDISSON_FAIR;
 import static dev.holdfast.bench.subject.Subject.SHEDLOCK;
+import static dev.holdfast.bench.subject.Subject.SHEDLOCK_JEDIS;
 import static dev.holdfast.bench.subject.Subject.SPRING;
 import static dev.holdfast.bench.subject.Subject.SPRING_SPIN;
 
@@ -29,7 +30,7 @@ public final class Overview {
      *
      * @param work the id of the work that measures it; ends with "+" if latency is added
      * @param words what is measured, for readers who do not know the ids
-     * @param holdfast the contender in Holdfast's column
+     * @param holdfast the contender in Holdfast's column; if that runs over Jedis, so does ShedLock
      */
     private record Row(String work, String words, Metric metric, Subject holdfast) {
         Row(String work, String words, Metric metric) {
@@ -45,10 +46,12 @@ public final class Overview {
         }
 
         Subject contender(Subject column) {
+            if (column == SHEDLOCK && holdfast == HOLDFAST_JEDIS) return SHEDLOCK_JEDIS;
             return column == HOLDFAST ? holdfast : column;
         }
 
         Sample result(WorkFigures figures, Subject column) {
+            if (holdfast == HOLDFAST_JEDIS && contender(column) == column) return new Sample();
             return figures.contenders().getOrDefault(contender(column).title(), new Sample());
         }
     }
@@ -63,12 +66,16 @@ public final class Overview {
     private static final List<Row> RATES = List.of(
             new Row("uncontended-1", "Lock and unlock, 1 thread"),
             new Row("uncontended-16", "Lock and unlock, 16 threads, separate locks"),
+            new Row("uncontended-1", "Over Jedis, 1 thread", Metric.THROUGHPUT, HOLDFAST_JEDIS),
+            new Row("uncontended-16", "Over Jedis, 16 threads", Metric.THROUGHPUT, HOLDFAST_JEDIS),
             new Row("one-lock-16", "One lock, 16 threads of one JVM"),
             new Row("jvms-1-0ms", "One lock, 3 JVMs of 1 thread"),
             new Row("jvms-4-1ms", "One lock, 3 JVMs of 4 threads, 1 ms holds"),
             new Row("try-other", "Try a lock that another client holds"),
             new Row("try-same", "Try a lock that the same client holds"),
             new Row("semaphore", "Semaphore with 4 permits, 16 threads"),
+            new Row("large-semaphore-1ms+", "1 000 permits, 200 threads, 100 ms holds"),
+            new Row("large-semaphore-10ms+", "1 000 permits, 200 threads, 100 ms holds"),
             new Row("read-write", "Read/write lock, 10 % writes, 16 threads"),
             new Row("increment-1", "Increment one counter, 1 thread"),
             new Row("increment-64", "Increment one counter, 64 threads"),
@@ -84,7 +91,8 @@ public final class Overview {
             new Row("jvms-1-0ms", "Server CPU per hold, one lock, 3 JVMs", Metric.SERVER_CPU),
             new Row("heap-held", "Heap per held lock", Metric.HEAP),
             new Row("start-cold", "Cold start, new JVM to first lock", Metric.READY),
-            new Row("start-cold", "Cold start, Holdfast over Jedis", Metric.READY, HOLDFAST_JEDIS),
+            new Row("start-cold", "Cold start, CPU time", Metric.START_CPU),
+            new Row("start-cold", "Cold start over Jedis", Metric.READY, HOLDFAST_JEDIS),
             new Row("start-warm", "Warm start, connect to first lock", Metric.READY));
 
     private static final List<Map.Entry<String, Metric>> PLOTS = List.of(

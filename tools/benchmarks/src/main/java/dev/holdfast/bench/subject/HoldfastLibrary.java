@@ -162,6 +162,14 @@ record HoldfastLibrary(Holdfast holdfast, LeaseOptions options, Runnable disconn
                 DistributedSemaphore semaphore = holdfast.semaphore(name, Use.PERMITS);
                 yield () -> semaphore.acquire().close();
             }
+            case LARGE_SEMAPHORE -> {
+                DistributedSemaphore semaphore = holdfast.semaphore(name, Use.MANY_PERMITS);
+                yield () -> {
+                    var permit = semaphore.acquire();
+                    Thread.sleep(Use.REQUEST_MILLIS);
+                    permit.close();
+                };
+            }
             case READ_LOCK -> acquireAndRelease(holdfast.readWriteLock(name).readLock());
             case WRITE_LOCK -> acquireAndRelease(holdfast.readWriteLock(name).writeLock());
             case COUNTER -> holdfast.counter(name)::increment;

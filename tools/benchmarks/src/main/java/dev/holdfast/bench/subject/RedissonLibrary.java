@@ -55,6 +55,15 @@ record RedissonLibrary(RedissonClient client, boolean fair) implements Library {
                 semaphore.trySetPermits(Use.PERMITS);
                 yield () -> semaphore.release(semaphore.acquire(LEASE_MILLIS, TimeUnit.MILLISECONDS));
             }
+            case LARGE_SEMAPHORE -> {
+                RPermitExpirableSemaphore semaphore = client.getPermitExpirableSemaphore(name);
+                semaphore.trySetPermits(Use.MANY_PERMITS);
+                yield () -> {
+                    String permit = semaphore.acquire(LEASE_MILLIS, TimeUnit.MILLISECONDS);
+                    Thread.sleep(Use.REQUEST_MILLIS);
+                    semaphore.release(permit);
+                };
+            }
             case READ_LOCK -> lockAndUnlock(client.getReadWriteLock(name).readLock());
             case WRITE_LOCK -> lockAndUnlock(client.getReadWriteLock(name).writeLock());
             case COUNTER -> client.getAtomicLong(name)::incrementAndGet;

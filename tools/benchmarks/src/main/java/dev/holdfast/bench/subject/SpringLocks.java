@@ -3,6 +3,7 @@ package dev.holdfast.bench.subject;
 import static dev.holdfast.bench.subject.Library.LEASE_MILLIS;
 
 import dev.holdfast.Holdfast;
+import dev.holdfast.redis.connection.ServerUri;
 import dev.holdfast.spring.adapter.HoldfastLockProvider;
 import dev.holdfast.spring.adapter.HoldfastLockRegistry;
 import io.lettuce.core.RedisURI;
@@ -12,6 +13,11 @@ import java.util.Optional;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.provider.redis.spring.RedisLockProvider;
+import org.apache.commons.pool2.impl.GenericObjectPoolConfig;
+import org.springframework.data.redis.connection.RedisSentinelConfiguration;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisClientConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.integration.redis.util.RedisLockRegistry;
 import org.springframework.integration.redis.util.RedisLockRegistry.RedisLockType;
@@ -50,6 +56,37 @@ final class SpringLocks {
         LockProvider provider =
                 new RedisLockProvider.Builder(connections).safeUpdate(true).build();
         return new SingleUse(Use.LOCK, name -> gate(provider, name), connections::destroy);
+    }
+
+    /** The same provider over Jedis, with a pool that has a connection for each thread. */
+    static Library shedLockOverJedis(String uri) {
+        GenericObjectPoolConfig<Object> pool = new GenericObjectPoolConfig<>();
+        pool.setMaxTotal(64);
+        pool.setMaxIdle(64);
+        // Not parsed by Lettuce, whose classes would count towards this cold start.
+        ServerUri server = ServerUri.parse(uri);
+        var client =
+                JedisClientConfiguration.builder().usePooling().poolConfig(pool).and();
+        if (server.tls()) client.useSsl();
+        JedisConnectionFactory connections = server.primary() == null
+                ? new JedisConnectionFactory(standalone(server), client.build())
+                : new JedisConnectionFactory(
+                        (RedisSentinelConfiguration) LettuceConnectionFactory.createRedisConfiguration(uri),
+                        client.build());
+        connections.afterPropertiesSet();
+        connections.start();
+        LockProvider provider =
+                new RedisLockProvider.Builder(connections).safeUpdate(true).build();
+        return new SingleUse(Use.LOCK, name -> gate(provider, name), connections::destroy);
+    }
+
+    private static RedisStandaloneConfiguration standalone(ServerUri server) {
+        var standalone = new RedisStandaloneConfiguration(
+                server.hosts().get(0).host(), server.hosts().get(0).port());
+        standalone.setUsername(server.login().user());
+        standalone.setPassword(server.login().password());
+        standalone.setDatabase(server.database());
+        return standalone;
     }
 
     private static LettuceConnectionFactory springData(String uri) {

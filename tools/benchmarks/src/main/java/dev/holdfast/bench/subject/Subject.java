@@ -17,6 +17,7 @@ public enum Subject {
     /** The default mode of Spring Integration: a waiter retries every 100 ms. */
     SPRING_SPIN("Spring (default)", uri -> SpringLocks.spring(uri, RedisLockType.SPIN_LOCK, false)),
     SHEDLOCK("ShedLock", uri -> SpringLocks.shedLock(uri)),
+    SHEDLOCK_JEDIS("ShedLock/Jedis", uri -> SpringLocks.shedLockOverJedis(uri)),
     HOLDFAST("Holdfast", uri -> HoldfastLibrary.overLettuce(uri)),
     HOLDFAST_REDISSON("Holdfast/Redisson", uri -> HoldfastLibrary.overRedisson(uri)),
     HOLDFAST_JEDIS("Holdfast/Jedis", uri -> HoldfastLibrary.overJedis(uri)),

@@ -6,6 +6,8 @@ public enum Use {
     LOCK,
     /** Acquire and release one of four permits, which expire. */
     SEMAPHORE,
+    /** Hold one of 1 000 permits for 100 ms, as a web request does. */
+    LARGE_SEMAPHORE,
     READ_LOCK,
     WRITE_LOCK,
     /** Add 1 to a counter, and get the exact result. */
@@ -19,6 +21,8 @@ public enum Use {
     IDS;
 
     static final int PERMITS = 4;
+    static final int MANY_PERMITS = 1_000;
+    static final long REQUEST_MILLIS = 100;
     static final long BOUND = 1_000_000_000_000L;
     static final int RATE_PER_SECOND = 1_000_000_000;
 }

@@ -7,6 +7,7 @@ import dev.holdfast.rig.ParentJvm;
 import dev.holdfast.rig.ScratchFolder;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +21,8 @@ final class ChildMain {
 
     private ChildMain() {}
 
-    /** The JVM has held its first lock, so long after it began. */
-    record Ready(double micros) {}
+    /** The JVM has held its first lock, so long after it began, and has used this CPU time. */
+    record Ready(double micros, long cpuMillis) {}
 
     sealed interface Request permits Connect, Contention, PingPong {}
 
@@ -46,9 +47,19 @@ final class ChildMain {
         Library library = Subject.valueOf(args[0]).open(args[1]);
         library.lock(args[2]).run();
         double micros = (System.nanoTime() - begin) / 1e3;
+        Ready ready = new Ready(micros, cpuMillis());
         ParentJvm parent = ParentJvm.connect();
-        parent.send(new Ready(micros));
+        parent.send(ready);
         serve(parent, Subject.valueOf(args[0]), args[1], library);
+    }
+
+    /** Not from {@link Meter}, which would first load JMX. Zero if the operating system does not report it. */
+    private static long cpuMillis() {
+        return ProcessHandle.current()
+                .info()
+                .totalCpuDuration()
+                .orElse(Duration.ZERO)
+                .toMillis();
     }
 
     private static void serve(ParentJvm parent, Subject subject, String firstUri, Library first) throws Exception {
@@ -63,7 +74,7 @@ final class ChildMain {
                 uri = connect.uri();
                 library = clients.computeIfAbsent(uri, subject::open);
                 library.lock(connect.name()).run();
-                parent.send(new Ready((System.nanoTime() - begin) / 1e3));
+                parent.send(new Ready((System.nanoTime() - begin) / 1e3, cpuMillis()));
             } else if (request instanceof Task task) {
                 long cpu = Meter.cpuNanos();
                 long compiling = Meter.compilingMillis();

@@ -50,9 +50,9 @@ public final class ClientTrials {
     public static Trial startJvm(Subject subject, TrialContext context) {
         return time -> {
             try (ChildJvm jvm = ChildMain.start(subject, context.uri(), context.name())) {
-                double micros =
-                        jvm.await(ChildMain.Ready.class, TrialContext.PATIENCE).micros();
-                return new Sample().with(Metric.READY, micros / 1e3);
+                ChildMain.Ready ready = jvm.await(ChildMain.Ready.class, TrialContext.PATIENCE);
+                return new Sample().with(Metric.READY, ready.micros() / 1e3).with(Metric.START_CPU, (double)
+                        ready.cpuMillis());
             }
         };
     }

@@ -5,7 +5,9 @@ import static dev.holdfast.bench.report.Expectation.ratio;
 import static dev.holdfast.bench.report.Expectation.value;
 import static dev.holdfast.bench.report.Metric.*;
 import static dev.holdfast.bench.subject.Subject.*;
+import static dev.holdfast.bench.subject.Subject.SHEDLOCK_JEDIS;
 import static dev.holdfast.bench.subject.Use.*;
+import static dev.holdfast.bench.subject.Use.LARGE_SEMAPHORE;
 
 import dev.holdfast.bench.report.Expectation;
 import dev.holdfast.bench.report.Metric;
@@ -31,7 +33,7 @@ public final class Works {
     private static final String TRIP_TO_THREAD = "publish to a waiting thread";
 
     private static final Subject[] LOCKS = {
-        LETTUCE, REDISSON, SPRING, SPRING_SPIN, SHEDLOCK, HOLDFAST, HOLDFAST_REDISSON, HOLDFAST_JEDIS
+        LETTUCE, REDISSON, SPRING, SPRING_SPIN, SHEDLOCK, SHEDLOCK_JEDIS, HOLDFAST, HOLDFAST_REDISSON, HOLDFAST_JEDIS
     };
 
     /** Those that can wait for a lock. */
@@ -154,6 +156,8 @@ public final class Works {
                 Work.of("semaphore", "Semaphore of 4, 16 threads")
                         .by(Load.of(16, Operation.use(SEMAPHORE)), REDISSON, HOLDFAST, HOLDFAST_REDISSON)
                         .expect(beside(REDISSON).atLeast(15)),
+                largeSemaphore(1),
+                largeSemaphore(10),
                 Work.of("read", "Read lock, 16 threads")
                         .by(Load.of(16, Operation.use(READ_LOCK)), REDISSON, HOLDFAST, HOLDFAST_REDISSON)
                         .expect(beside(REDISSON).atLeast(5)),
@@ -188,8 +192,9 @@ public final class Works {
                         .by(ClientTrials::startJvm, LOCKS)
                         .expect(
                                 ratio(HOLDFAST, LETTUCE, READY).atMost(1.2),
-                                ratio(HOLDFAST, REDISSON, READY).atMost(1))
-                        .plan(usual -> new RoundPlan(1, usual.rounds(), Duration.ZERO)),
+                                ratio(HOLDFAST, REDISSON, READY).atMost(1),
+                                ratio(HOLDFAST, REDISSON, Metric.START_CPU).atMost(1.25))
+                        .plan(usual -> new RoundPlan(1, 3 * usual.rounds(), Duration.ZERO)),
                 Work.of("start-warm", "Warm start: from connect to the first lock, in a running JVM")
                         .by(ClientTrials::start, LOCKS)
                         .expect(ratio(HOLDFAST, LETTUCE, READY).atMost(1.2))
@@ -237,6 +242,16 @@ public final class Works {
                 .expect(beside(LETTUCE).atLeast(0.9), beside(REDISSON), beside(SPRING_SPIN), beside(SPRING))
                 .alsoExpect(PLAIN_LOCK)
                 .plan(usual -> usual.sliced(threads));
+    }
+
+    private static Work largeSemaphore(int delayMillis) {
+        return Work.of(
+                        "large-semaphore-" + delayMillis + "ms",
+                        "Semaphore of 1 000, " + threads(200) + ", held for 100 ms")
+                .by(Load.of(200, Operation.use(LARGE_SEMAPHORE)), REDISSON, HOLDFAST)
+                .delayed(delayMillis)
+                .expect(beside(REDISSON).atLeast(1))
+                .plan(RoundPlan::longer);
     }
 
     private static Work retained(int threads) {

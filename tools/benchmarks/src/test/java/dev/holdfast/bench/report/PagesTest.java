@@ -121,7 +121,11 @@ final class PagesTest {
     @Test
     void eachRowIsComparedWithItsOwnContenders() throws IOException {
         Figures figures = new Figures();
-        add(figures, "start-cold", Metric.READY, Map.of("Holdfast", 900, "Holdfast/Jedis", 300, "Redisson", 600));
+        add(
+                figures,
+                "start-cold",
+                Metric.READY,
+                Map.of("Holdfast", 900, "Holdfast/Jedis", 300, "Redisson", 600, "ShedLock/Jedis", 400));
         add(
                 figures,
                 "paused-waiter",
@@ -138,7 +142,7 @@ final class PagesTest {
                 "Redisson (fair)", new Sample().with(Metric.PER_HOLD, 7));
         figures.curves().add(new CurveFigures("fleet-single-lock", "", "clients", Map.of(100, perHold)));
         assertThat(overview(figures))
-                .contains("| Cold start, Holdfast over Jedis (ms) | 300 | 600 |  |")
+                .contains("| Cold start over Jedis (ms) | 300 |  |  | 400 |")
                 .contains("""
                 ## Where Holdfast is behind
 
