@@ -95,7 +95,10 @@ final class ReleaseCommand implements Callable<Integer> {
             }
             if (!force) {
                 Console.message(
-                        name + " is still held by " + holders.get(0).origin() + "; use --force to force the release");
+                        name + " is still held by " + holders.get(0).origin() + "; use --force to force the release"
+                                + (holders.size() > 1
+                                        ? " of all " + holders.size() + " holders, or add --holder ID for one"
+                                        : ""));
                 return ExitCode.BUSY;
             }
             revoke(clients, holders);

@@ -102,7 +102,8 @@ final class DurableChange implements CounterStore {
                     unmarked = true;
                     return store.run(script, keys, args).thenApply(reply -> {
                         store.warnOfUnmarkedChanges(
-                                "Redis refuses the keys holdfast:{*}:once:*: " + refusal.getMessage());
+                                "Redis refuses the keys holdfast:{*}:once:* (after changing the ACL, restart this client): "
+                                        + refusal.getMessage());
                         if (refusal.getCause() instanceof ErrorReply error
                                 && error.kind() == ErrorReply.Kind.NO_PERMISSION) store.markersAreForbidden();
                         return reply;

@@ -47,7 +47,7 @@ final class TokenMemoryWarning {
                 && (current.bitmap.getAndUpdate(word, bits -> bits | mask) & mask) == 0;
         if (isNew && current.setBits.incrementAndGet() == THRESHOLD) {
             enabled = false;
-            warn(Duration.ofNanos(now - current.start).toMinutes() + 1);
+            warn(Duration.ofNanos(now - current.start).toSeconds() + 1);
         }
     }
 
@@ -57,14 +57,15 @@ final class TokenMemoryWarning {
         return (int) (((hash ^ (hash >>> 32)) * 0x9E3779B97F4A7C15L) >>> 40) % BITS;
     }
 
-    private static void warn(long minutes) {
-        long megabytes = Locks.MAX_TOKEN_MEMORY.toMinutes() * NAMES * BYTES_PER_NAME / minutes / 1_000_000;
+    private static void warn(long seconds) {
+        long megabytes = Locks.MAX_TOKEN_MEMORY.toSeconds() * NAMES * BYTES_PER_NAME / seconds / 1_000_000;
         LOG.log(
                 Level.WARNING,
-                "This client has locked about " + NAMES + " different names within " + minutes
-                        + " min, and Redis keeps the"
+                "This client has locked about " + NAMES + " different names within " + seconds
+                        + " s, and Redis keeps the"
                         + " fencing token of each for 48 h. If new names keep coming at this rate, that takes about "
                         + megabytes + " MB. Provide that memory, or lower tokenMemory (Spring: holdfast.token-memory),"
-                        + " but keep it above any backward step of the server's clock.");
+                        + " but keep it above any backward step of the server's clock."
+                        + " A semaphore also keeps its size for 48 h, whatever that setting.");
     }
 }

@@ -168,7 +168,8 @@ final class KeyQueue {
         long waited = executor.underMutex(() -> waiting.isEmpty()
                 ? 0
                 : executor.time.nanos() - waiting.firstEntry().getValue().submittedAt);
-        CompletableFuture<LockLease> acquisition = Futures.ask(() -> ((BacklogLock) lock).acquireAfter(waited));
+        CompletableFuture<LockLease> acquisition =
+                Futures.ask(() -> lock instanceof BacklogLock own ? own.acquireAfter(waited) : lock.acquireAsync());
         acquisition.whenComplete((lease, failure) -> {
             executor.underMutex(() -> requestCancellation = null);
             if (lease != null) begin(lease);

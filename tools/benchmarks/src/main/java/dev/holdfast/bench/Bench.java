@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -305,8 +306,12 @@ public final class Bench implements Callable<Integer> {
             works.addAll(delay == 0 ? Works.all() : Works.delayed(delay));
         }
         // Some have a latency of their own, which the user may not want and some addresses do not allow.
-        if (usedDelays().equals(List.of(0.0)) && (only.isEmpty() || redis != null))
-            works.removeIf(work -> work.delay() > 0);
+        if (usedDelays().equals(List.of(0.0))
+                && (only.isEmpty()
+                        || (redis != null
+                                && ServerUri.parse(Objects.requireNonNull(server()))
+                                        .plainServer()
+                                        .isEmpty()))) works.removeIf(work -> work.delay() > 0);
         works.removeIf(work -> !isChosen(work.id()));
         if (isOverview()) works.replaceAll(Work::overviewContenders);
         else if (quick && libraries.isEmpty()) works.replaceAll(Work::mainContenders);
