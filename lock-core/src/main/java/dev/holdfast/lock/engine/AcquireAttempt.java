@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +84,9 @@ final class AcquireAttempt {
     private static final long LONG_WAIT = Duration.ofSeconds(10).toNanos();
 
     private static final Backoff RETRIES = new Backoff(Duration.ofMillis(20), Duration.ofMillis(250));
+
+    private static final int MAX_NESTED_REPLIES = 100;
+    private static final ThreadLocal<Integer> NESTED_REPLIES = ThreadLocal.withInitial(() -> 0);
 
     private sealed interface State {}
 
@@ -279,15 +283,35 @@ final class AcquireAttempt {
         OwnerId id = owner;
         List<OwnerId> stale = staleOwners;
         long since = queuedSince;
-        actions.add(() -> Futures.ask(() -> stale.isEmpty()
+        actions.add(() -> onReply(
+                Futures.ask(() -> stale.isEmpty()
                         ? send(from, id, lease, queue, sent.nanos() - since)
                         : leaveAll(stale)
                                 .thenCompose(left -> resource.callUnderMutex(after -> hasEnded())
                                         ? CompletableFuture.failedFuture(
                                                 new CancellationException("the attempt was abandoned"))
-                                        : send(from, id, lease, queue, client.time.nanos() - since)))
-                .whenComplete((reply, failure) ->
+                                        : send(from, id, lease, queue, client.time.nanos() - since))),
+                (reply, failure) ->
                         resource.runUnderMutex(after -> answered(question, sent, lease, reply, failure, after))));
+    }
+
+    /**
+     * With a store that replies at once, each grant sends the next waiter's request from within its handler. The timer thread
+     * takes over before a backlog overflows the stack.
+     */
+    private void onReply(CompletableFuture<Reply> reply, BiConsumer<Reply, Throwable> handler) {
+        if (!reply.isDone()) {
+            reply.whenComplete(handler);
+            return;
+        }
+        int depth = NESTED_REPLIES.get();
+        NESTED_REPLIES.set(depth + 1);
+        try {
+            if (depth < MAX_NESTED_REPLIES) reply.whenComplete(handler);
+            else client.timers.at(client.time.nanos(), () -> reply.whenComplete(handler));
+        } finally {
+            NESTED_REPLIES.set(depth);
+        }
     }
 
     private void changeOwner(List<Runnable> actions) {
@@ -469,6 +493,11 @@ final class AcquireAttempt {
             return;
         }
         countFailure(sent, why);
+        // The request was never sent. A half-open circuit breaker may have permitted a parallel one instead.
+        if (!mayBeInStore && resource.promoteParallelAttempt(previousLease)) {
+            abandon(actions);
+            return;
+        }
         long now = client.time.nanos();
         if (!Failures.isTransient(why)) {
             resource.waiting().failAll(why, actions);

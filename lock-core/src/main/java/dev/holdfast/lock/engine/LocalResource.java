@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.StampedLock;
 import java.util.function.Consumer;
@@ -328,16 +329,20 @@ final class LocalResource {
      * @param yields whether the store is to release that lease and queue the new attempt in one operation
      */
     private AcquireAttempt startAttempt(@Nullable StoreLease before, boolean yields, List<Runnable> actions) {
-        AcquireAttempt sent = parallel == null ? null : parallel.next();
-        if (sent != null) {
-            attempt = sent;
-            sent.becomeCurrent(before);
-            return sent;
-        }
+        if (promoteParallelAttempt(before)) return Objects.requireNonNull(attempt);
         AcquireAttempt started = new AcquireAttempt(this, client.nextOwner(waiting.first()), before, yields);
         attempt = started;
         started.ask(actions);
         return started;
+    }
+
+    /** Makes the oldest parallel attempt the current one. Returns false if there is none for the first waiter. */
+    boolean promoteParallelAttempt(@Nullable StoreLease before) {
+        AcquireAttempt sent = parallel == null ? null : parallel.next();
+        if (sent == null) return false;
+        attempt = sent;
+        sent.becomeCurrent(before);
+        return true;
     }
 
     /** Sends the parallel attempts that the waiters can use, or lets the current attempt go on after the last one. */

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.holdfast.lock.DistributedLock;
 import dev.holdfast.lock.DistributedSemaphore;
 import dev.holdfast.lock.EngineAccess;
+import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.PermitLease;
+import dev.holdfast.lock.memory.InMemoryLeaseStore;
 import dev.holdfast.lock.scripted.ScriptedStore.Question;
 import java.time.Duration;
 import java.util.List;
@@ -174,6 +176,43 @@ class ParallelAttemptsTest extends Scripted {
         sent(1).get(0).refused();
         assertThat(callers).allMatch(CompletableFuture::isCompletedExceptionally);
         assertThat(EngineAccess.names(locks)).isZero();
+    }
+
+    @Test
+    void callersWaitForTheRequestThatAHalfOpenBreakerHasPermitted() {
+        var callers = calls(3, semaphore::tryAcquireAsync);
+        List<Question> sent = sent(3);
+        sent.get(0).turnedAway();
+        sent.get(1).turnedAway();
+        assertThat(callers).noneMatch(CompletableFuture::isDone);
+        sent.get(2).granted(1);
+        sent(1).get(0).granted(2);
+        sent(1).get(0).granted(3);
+        assertThat(callers).allMatch(caller -> got(caller).isPresent());
+    }
+
+    @Test
+    void anOpenBreakerFailsAllCallersAtOnce() {
+        var callers = calls(3, semaphore::acquireAsync);
+        sent(3).forEach(Question::turnedAway);
+        assertThat(callers).allMatch(CompletableFuture::isCompletedExceptionally);
+        assertThat(EngineAccess.names(locks)).isZero();
+    }
+
+    @Test
+    void immediateRepliesServeABacklogWithoutOverflowingTheStack() {
+        Locks inMemory = Locks.builder(new InMemoryLeaseStore(time))
+                .time(time)
+                .callbacks(Runnable::run)
+                .build();
+        DistributedSemaphore large = inMemory.semaphore(NAME, 3_000);
+        PermitLease all = got(large.acquireAsync(3_000));
+        var callers = calls(3_000, large::acquireAsync);
+        all.releaseAsync();
+        after(millis(1));
+        assertThat(callers.stream().filter(CompletableFuture::isDone).count()).isEqualTo(3_000);
+        callers.forEach(caller -> got(caller).releaseAsync());
+        assertThat(got(large.availablePermitsAsync())).isEqualTo(3_000);
     }
 
     @Test
