@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.StampedLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -347,6 +348,7 @@ final class LocalResource {
 
     /** Sends the parallel attempts that the waiters can use, or lets the current attempt go on after the last one. */
     void continueInParallel(List<Runnable> actions) {
+        if (parallel != null) parallel.signalIfDrained(actions);
         AcquireAttempt current = attempt;
         if (current == null || subject.kind().isExclusive()) return;
         int wanted = current.awaitsFirstReply() ? ParallelAttempts.wanted(this, storeLeases.permits()) : 0;
@@ -525,7 +527,11 @@ final class LocalResource {
         CompletableFuture<ReleaseOutcome> outcome = new CompletableFuture<>();
         actions.add(() -> RetryingRelease.release(client, name(), storeLease).thenAccept(outcome::complete));
         if (!waiting.isEmpty() && attempt == null) startAttempt(storeLease, false, actions);
-        return outcome;
+        if (!hasParallelAttempts() || !waiting.isEmpty() || !storeLeases.isEmpty()) return outcome;
+        // After its last release the client must hold nothing, including the grants that no caller needed.
+        CompletionStage<?> drained = parallel().whenDrained();
+        return outcome.thenCompose(
+                result -> result == ReleaseOutcome.RELEASED ? drained.thenApply(done -> result) : outcome);
     }
 
     private void end(StoreLease storeLease, Hold last) {

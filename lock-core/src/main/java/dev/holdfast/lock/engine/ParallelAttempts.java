@@ -6,6 +6,7 @@ import dev.holdfast.lock.spi.OwnerId;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ final class ParallelAttempts {
     private WaitQueue.@Nullable Run requested;
 
     private int undoing;
+    private @Nullable CompletableFuture<Boolean> drained;
 
     ParallelAttempts(LocalResource resource) {
         this.resource = resource;
@@ -65,6 +67,19 @@ final class ParallelAttempts {
 
     boolean isPending() {
         return !inFlight.isEmpty() || undoing > 0;
+    }
+
+    /** Completes when nothing is pending any more, or when the next caller arrives. */
+    CompletionStage<?> whenDrained() {
+        if (drained == null) drained = new CompletableFuture<>();
+        return drained;
+    }
+
+    void signalIfDrained(List<Runnable> actions) {
+        CompletableFuture<Boolean> awaited = drained;
+        if (awaited == null || (isPending() && resource.waiting().isEmpty())) return;
+        actions.add(() -> awaited.complete(true));
+        drained = null;
     }
 
     /** Removes the attempt that is to become the current one; null if there is none for the first waiter. */

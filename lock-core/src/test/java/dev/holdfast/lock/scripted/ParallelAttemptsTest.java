@@ -117,6 +117,32 @@ class ParallelAttemptsTest extends Scripted {
         store.nothing();
     }
 
+    /** Serves three callers by hand-overs. Returns the last release, whose reply has arrived while two spare grants remain. */
+    private CompletableFuture<?> lastRelease() {
+        var releases = calls(3, () -> semaphore.acquireAsync().thenCompose(PermitLease::releaseAsync));
+        List<Question> sent = sent(3);
+        sent.forEach(request -> request.granted(1));
+        released(sent.get(1));
+        released(sent.get(0));
+        return releases.get(2);
+    }
+
+    @Test
+    void theLastReleaseCompletesWhenTheSpareGrantsAreReleased() {
+        CompletableFuture<?> release = lastRelease();
+        store.next("leave").is(true);
+        assertThat(release).isNotDone();
+        store.next("leave").is(true);
+        assertThat(release).isCompleted();
+    }
+
+    @Test
+    void theLastReleaseDoesNotWaitForLaterCallers() {
+        CompletableFuture<?> release = lastRelease();
+        calls(1, semaphore::acquireAsync);
+        assertThat(release).isCompleted();
+    }
+
     @Test
     void holdsThatHandOversServeFasterStopTheParallelRequests() {
         calls(10, () -> semaphore.acquireAsync().thenAccept(PermitLease::releaseAsync));
