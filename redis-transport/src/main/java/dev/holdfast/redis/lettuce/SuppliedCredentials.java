@@ -5,7 +5,9 @@ import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.redis.Credentials;
 import dev.holdfast.redis.connection.CredentialsSource;
 import io.lettuce.core.RedisCredentials;
+import io.netty.util.internal.ThreadExecutorMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -20,9 +22,16 @@ final class SuppliedCredentials {
         source = new CredentialsSource(() -> Check.notNull("credentials", supplier.get()));
     }
 
-    /** For a connect. */
+    /**
+     * For a connect. A failure returns to the event loop that has asked. On another thread, Lettuce's report of the cause races with
+     * its closing of the channel, and may lose to "Connection closed prematurely".
+     */
     CompletableFuture<RedisCredentials> askAsync() {
-        return source.askAsync().thenApply(SuppliedCredentials::forLettuce);
+        Executor loop = ThreadExecutorMap.currentExecutor();
+        CompletableFuture<RedisCredentials> credentials = source.askAsync().thenApply(SuppliedCredentials::forLettuce);
+        return loop == null
+                ? credentials
+                : credentials.exceptionallyComposeAsync(CompletableFuture::failedFuture, loop);
     }
 
     /** For an open connection. Lettuce logs an error if the server refuses them. */
