@@ -55,6 +55,8 @@ final class ExportedApi {
         return Arrays.stream(Objects.requireNonNull(files, name))
                 .map(file -> file.substring(0, file.length() - ".class".length()))
                 .filter(type -> !type.equals("package-info"))
+                // An anonymous class is no API, and may implement an interface that an older client library lacks.
+                .filter(type -> !type.matches(".*\\$\\d.*"))
                 .sorted()
                 .map(type -> load(name + '.' + type));
     }
