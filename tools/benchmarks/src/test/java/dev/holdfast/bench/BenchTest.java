@@ -60,7 +60,8 @@ final class BenchTest {
         assertThat(out.toString()).contains("Holdfast / Redisson, ops/s");
         assertThat(Files.readString(report))
                 .contains("| Semaphore with 4 permits, 16 threads | ")
-                .contains("Redis 7", "Redisson 4.", "Spring Integration 7.")
+                .containsPattern("(Redis|Valkey) \\d")
+                .contains("Redisson 4.", "Spring Integration 7.")
                 .contains("`./demo bench --quick --rounds=1")
                 .doesNotContain("secret");
         assertThat(Files.readString(directory.resolve("performance-details.md")))

@@ -228,6 +228,9 @@ public final class Overview {
             figures.works().stream()
                     .filter(work -> row.shows(work.id()))
                     .findFirst()
+                    .filter(work -> LIBRARIES.stream()
+                            .anyMatch(library ->
+                                    !cell(row, row.result(work, library)).isEmpty()))
                     .ifPresent(work -> {
                         String words = row.words()
                                 + work.id().replaceFirst("[^+]*", "").replaceFirst(".+", ", $0 RTT");
