@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *     asked for its place. A later reader has to ask the store, because only the store knows whether a writer waits by
  *     then.
  *   <li><b>Retained</b>: there is one {@link StoreLease} without a holder, and nobody waits. The next caller gets it.
- *   <li><b>Retired</b>: there is neither a lease nor an attempt. The resource is no longer in the client's table and is
+ *   <li><b>Retired</b>: there is no lease, attempt or parallel attempt. The resource is no longer in the client's table and is
  *     never used again.
  * </ul>
  *
@@ -594,7 +594,7 @@ final class LocalResource {
 
     /**
      * Runs one step: the transition under the mutex, then the actions it collected. Retires the resource if the step left
-     * neither a lease nor an attempt.
+     * no lease, attempt or parallel attempt.
      */
     <T extends @Nullable Object> T callUnderMutex(Function<List<Runnable>, T> transition) {
         List<Runnable> actions = new ArrayList<>(2);

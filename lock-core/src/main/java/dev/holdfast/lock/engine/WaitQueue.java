@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * next answer settles it, whatever that answer is.
  *
  * <p>Invariant: when the first request changes, the current attempt must fit the new first one. So whoever removes a
- * request calls {@link LocalResource#replaceMismatchedAttempt}, unless the attempt has just ended.
+ * request calls {@link LocalResource#replaceMismatchedAttempt} or {@link LocalResource#callersLeft}, unless the
+ * attempt has just ended.
  *
  * <p>A grant, a timeout and a cancellation take constant time with any backlog.
  *
