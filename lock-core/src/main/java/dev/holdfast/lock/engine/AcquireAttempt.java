@@ -102,6 +102,9 @@ final class AcquireAttempt {
     /** What has happened since the question in flight was sent. */
     private static final class Question {
 
+        /** The reported grant that this request is to confirm, or 0. The next notification may overtake the reply. */
+        private long confirms;
+
         /** Whether to ask again as soon as the answer is there. */
         private boolean askAgain;
 
@@ -279,6 +282,7 @@ final class AcquireAttempt {
         if (!mayBeInStore) queuedSince = arrival(sent);
         // A yield is repeated with the same ids until its outcome is known.
         if (from == null) changeOwner(actions);
+        question.confirms = offered;
         mayBeInStore |= queue || from != null;
         OwnerId id = owner;
         List<OwnerId> stale = staleOwners;
@@ -453,8 +457,10 @@ final class AcquireAttempt {
         }
         boolean isFirst = !answers.wasBusy();
         answers = StoreAnswers.BUSY;
+        long unconfirmed = question.confirms != 0 ? question.confirms : offered;
         // A smaller number shows that the reply is older than the grant.
-        if (offered != 0 && busy.lastGrant() >= offered) missedClaim(actions);
+        if (unconfirmed != 0 && busy.lastGrant() >= unconfirmed) missedClaim(actions);
+        if (busy.lastGrant() >= offered) offered = 0;
         mayBeInStore |= busy.maybeIdle();
         long now = client.time.nanos();
         boolean wasSlow = slowSince != null;
@@ -557,7 +563,6 @@ final class AcquireAttempt {
 
     /** The reported grant has expired unconfirmed. Without a longer claim a slow client would never be served. */
     private void missedClaim(List<Runnable> actions) {
-        offered = 0;
         Duration claim = client.claims.afterMiss(owner.claim(), ++misses, longestLease);
         OwnerId longer = client.successorOf(owner, claim);
         if (longer.claim().compareTo(owner.claim()) > 0) nextOwner = longer;

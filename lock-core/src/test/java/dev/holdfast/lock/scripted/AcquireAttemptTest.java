@@ -178,6 +178,54 @@ class AcquireAttemptTest extends Scripted {
         assertThat(store.next("acquire").owner().claim()).isEqualTo(millis(200));
     }
 
+    /** The late request puts the waiter first in the queue again, and pub/sub has a connection of its own. */
+    @Test
+    void aMissCountsWhenTheNextNotificationOvertakesTheBusyReply() {
+        acquire(AUTOMATIC);
+        Question asked = store.next("acquire");
+        asked.busy(5, LEASE);
+        store.message(NAME, asked.owner(), 6);
+        for (int grant = 8; grant <= 10; grant += 2) {
+            Question late = store.next("acquire");
+            assertThat(late.owner()).isEqualTo(asked.owner());
+            store.message(NAME, asked.owner(), grant);
+            late.busy(grant - 1, LEASE);
+        }
+        store.next("leave").is(true);
+        assertThat(store.next("acquire").owner().claim()).isEqualTo(millis(200));
+    }
+
+    @Test
+    void aGrantThatOvertookTheFirstMissIsStillConfirmed() {
+        CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
+        Question asked = store.next("acquire");
+        asked.busy(5, LEASE);
+        store.message(NAME, asked.owner(), 6);
+        Question late = store.next("acquire");
+        store.message(NAME, asked.owner(), 8);
+        late.busy(7, LEASE);
+        Question confirming = store.next("acquire");
+        assertThat(confirming.owner()).isEqualTo(asked.owner());
+        confirming.granted(8);
+        assertThat(got(stage).isHeld()).isTrue();
+        assertThat(arrivals).containsExactly(Arrival.MESSAGE);
+    }
+
+    @Test
+    void aLateRequestThatMeetsTheNextGrantKeepsIt() {
+        CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
+        Question asked = store.next("acquire");
+        after(millis(80));
+        asked.busy(5, LEASE);
+        store.message(NAME, asked.owner(), 6);
+        Question late = store.next("acquire");
+        after(millis(80));
+        store.message(NAME, asked.owner(), 8);
+        late.granted(8);
+        store.nothing();
+        assertThat(got(stage).isHeld()).isTrue();
+    }
+
     @Test
     void aGrantForAShorterLeaseThanTheCallersIsRequestedAgain() {
         CompletableFuture<LockLease> brief = acquire(AUTOMATIC.withDuration(millis(500)));
