@@ -89,7 +89,9 @@ final class MvcAdapter implements HandlerAdapter, SmartInitializingSingleton, Ao
                     && request.getAttribute(DEFERRED) != null
                     && request.getAttribute(CALL) instanceof HandlerCall call
                     && call.method().equals(method.getMethod())) call.attempt().threw(failure);
-            return next.handle(request, response, handler);
+            ModelAndView view = next.handle(request, response, handler);
+            markHandled(request);
+            return view;
         }
         Terms terms = handlers.of(method.getMethod()).orElseThrow();
         List<String> lines = Collections.list(request.getHeaders(IdempotencyKey.HEADER));
@@ -122,7 +124,13 @@ final class MvcAdapter implements HandlerAdapter, SmartInitializingSingleton, Ao
             throw e;
         } finally {
             request.removeAttribute(UNPROXIED);
+            markHandled(request);
         }
+    }
+
+    private static void markHandled(HttpServletRequest request) {
+        RecordedRequest recorded = RecordedRequest.of(request);
+        if (recorded != null && !request.isAsyncStarted()) recorded.response().handled();
     }
 
     /** Spring 6 calls this for each GET. */

@@ -35,6 +35,7 @@ final class RecordedResponse extends HttpServletResponseWrapper {
     private volatile Mode mode = Mode.PASSING;
     private volatile @Nullable Attempt attempt;
     private volatile boolean async;
+    private volatile boolean handled;
     private Map<String, List<String>> before = Map.of();
 
     /** Taken before the first byte is sent: then the container adds its own, such as that of its compression. */
@@ -71,6 +72,11 @@ final class RecordedResponse extends HttpServletResponseWrapper {
 
     void async(boolean started) {
         async = started;
+    }
+
+    /** The handler and its advice have ended. Interceptors and filters may now add headers to a replay. */
+    void handled() {
+        handled = true;
     }
 
     /** The response is complete: ends the attempt, and sends the response or its replacement. */
@@ -134,7 +140,7 @@ final class RecordedResponse extends HttpServletResponseWrapper {
     /** Advice and exception handlers cannot add to a replay, nor invite the retry of a stored error. */
     private boolean accepts(String header) {
         Attempt begun = attempt;
-        return !isReplaced()
+        return (handled || !isReplaced())
                 && !(begun != null && begun.hasFailedAfterCommit() && "Retry-After".equalsIgnoreCase(header));
     }
 

@@ -703,6 +703,19 @@ class IdempotentTest {
             assertThat(each.headers().allValues("Access-Control-Allow-Origin")).containsExactly("*");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/pay", "/caught/write", "/caught/later"})
+    void refusalsAndReplaysCarryHeadersThatAreSetAfterTheHandler(String path) throws Exception {
+        assumeTrue(isMvc(), "WebFlux has committed the response by then");
+        HttpResponse<String> first = post(path, "", "X-Session", "first");
+        HttpResponse<String> replay = post(path, "", "X-Session", "second");
+        assertReplays(replay, first);
+        assertThat(replay.headers().allValues("Set-Cookie")).containsExactly("session=second");
+        HttpResponse<String> refusal = post(path + "?other=1", "", "X-Session", "third");
+        assertProblem(refusal, 422);
+        assertThat(refusal.headers().allValues("Set-Cookie")).containsExactly("session=third");
+    }
+
     @Test
     void anOptionalKeyMayBeMissing() throws Exception {
         assertThat(send(request("/maybe", "")).body()).isEqualTo("run 1");

@@ -95,6 +95,7 @@ import org.springframework.web.multipart.MultipartFile;
 import org.springframework.web.server.ServerWebExchange;
 import org.springframework.web.server.WebFilter;
 import org.springframework.web.servlet.HandlerInterceptor;
+import org.springframework.web.servlet.ModelAndView;
 import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 import reactor.core.publisher.Flux;
@@ -972,6 +973,13 @@ class Shop {
                 public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
                     if (request.getHeader("X-Stranger") != null) response.setStatus(401);
                     return request.getHeader("X-Stranger") == null;
+                }
+
+                @Override
+                public void postHandle(
+                        HttpServletRequest request, HttpServletResponse response, Object handler, ModelAndView view) {
+                    String session = request.getHeader("X-Session");
+                    if (session != null) response.addHeader("Set-Cookie", "session=" + session);
                 }
             });
         }
