@@ -527,8 +527,8 @@ final class LocalResource {
         CompletableFuture<ReleaseOutcome> outcome = new CompletableFuture<>();
         actions.add(() -> RetryingRelease.release(client, name(), storeLease).thenAccept(outcome::complete));
         if (!waiting.isEmpty() && attempt == null) startAttempt(storeLease, false, actions);
-        if (!hasParallelAttempts() || !waiting.isEmpty() || !storeLeases.isEmpty()) return outcome;
-        // After its last release the client must hold nothing, including the grants that no caller needed.
+        if (!hasParallelAttempts() || !waiting.isEmpty()) return outcome;
+        // After the last release of a burst the client must not hold the grants that no caller needed.
         CompletionStage<?> drained = parallel().whenDrained();
         return outcome.thenCompose(
                 result -> result == ReleaseOutcome.RELEASED ? drained.thenApply(done -> result) : outcome);

@@ -16,6 +16,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which requests for permits are in flight together, and what their replies mean in any order. */
 class ParallelAttemptsTest extends Scripted {
@@ -127,13 +129,17 @@ class ParallelAttemptsTest extends Scripted {
         return releases.get(2);
     }
 
-    @Test
-    void theLastReleaseCompletesWhenTheSpareGrantsAreReleased() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theLastReleaseCompletesWhenTheSpareGrantsAreReleased(boolean holdsAnotherPermit) {
+        CompletionStage<PermitLease> other = holdsAnotherPermit ? semaphore.acquireAsync() : null;
+        if (other != null) sent(1).get(0).granted(1);
         CompletableFuture<?> release = lastRelease();
         store.next("leave").is(true);
         assertThat(release).isNotDone();
         store.next("leave").is(true);
         assertThat(release).isCompleted();
+        if (other != null) assertThat(got(other).isHeld()).isTrue();
     }
 
     @Test
