@@ -259,6 +259,47 @@ class LongOutageTest extends Scripted {
         assertThat(requests("leave", NAME)).isOne();
     }
 
+    /** A hung server executes the requests in its socket buffer when it resumes, each with a new TTL. */
+    @Test
+    void requestsWithoutAReplyAreUndoneAfterAHangThatOutlastsTheirLease() {
+        lock.tryAcquireAsync();
+        for (int i = 0; i < 8; i++) client.semaphore("gateway", 8).tryAcquireAsync();
+        List<Question> buffered = List.copyOf(down.all);
+        buffered.forEach(Question::unknown);
+        stayDown(4 * LEASE.toMillis());
+        int beforeRecovery = down.all.size();
+        fault = release -> release.is(true);
+        stayDown(1_000);
+        assertThat(down.all.subList(beforeRecovery, down.all.size()))
+                .allMatch(request -> request.verb().equals("leave"))
+                .extracting(Question::owner)
+                .hasSizeGreaterThanOrEqualTo(9)
+                .containsAll(buffered.stream().map(Question::owner).toList());
+    }
+
+    @Test
+    void anUndoIsGivenUpAfterFiveMinutes() {
+        lock.tryAcquireAsync();
+        lastRequest().unknown();
+        stayDown(Duration.ofMinutes(6).toMillis());
+        int sent = down.all.size();
+        stayDown(LEASE.toMillis());
+        assertThat(down.all).hasSize(sent);
+    }
+
+    @Test
+    void aPendingUndoDelaysCloseByOneAttempt() throws InterruptedException {
+        lock.tryAcquireAsync();
+        lastRequest().unknown();
+        stayDown(2 * LEASE.toMillis());
+        Thread closing = blockedIn(client::close);
+        stayDown(1_000);
+        closing.join();
+        int sent = down.all.size();
+        stayDown(LEASE.toMillis());
+        assertThat(down.all).hasSize(sent);
+    }
+
     private static Thread blockedIn(Runnable call) {
         Thread thread = new Thread(call);
         thread.start();
