@@ -680,9 +680,7 @@ final class AcquireAttempt {
     }
 
     private CompletableFuture<?> leave(OwnerId id, boolean mayArriveLate) {
-        // A hung server executes a buffered request when it resumes, and the lease begins only then.
-        boolean outlastsLease = answers.wasBusy() || mayArriveLate;
-        Duration longest = outlastsLease && longestLease.compareTo(QUEUE_TTL) < 0 ? QUEUE_TTL : longestLease;
+        Duration longest = answers.wasBusy() && longestLease.compareTo(QUEUE_TTL) < 0 ? QUEUE_TTL : longestLease;
         return mayArriveLate
                 ? RetryingRelease.leaveAgain(client, resource.name(), id, longest)
                 : RetryingRelease.leave(client, resource.name(), id, longest);

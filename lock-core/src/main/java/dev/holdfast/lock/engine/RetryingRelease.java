@@ -32,6 +32,9 @@ final class RetryingRelease {
     private static final long BETWEEN_REPEATS = Duration.ofSeconds(1).toNanos();
     private static final int REPEATS = 2;
 
+    /** A hung server executes a buffered request when it resumes, and the lease begins only then. Hangs up to this are covered. */
+    private static final Duration LONGEST_HANG = Duration.ofMinutes(5);
+
     private final LockClient client;
     private final String name;
     private final OwnerId owner;
@@ -111,7 +114,8 @@ final class RetryingRelease {
      */
     static CompletableFuture<ReleaseOutcome> leaveAgain(LockClient client, String name, OwnerId owner, Duration lease) {
         long now = client.time.nanos();
-        return new RetryingRelease(client, name, owner, lease, null, now, REPEATS, now).send();
+        Duration retryFor = lease.compareTo(LONGEST_HANG) < 0 ? LONGEST_HANG : lease;
+        return new RetryingRelease(client, name, owner, retryFor, null, now, REPEATS, now).send();
     }
 
     /** Releases a lease. Completes when the store has answered, or after the client's patience. */

@@ -265,15 +265,17 @@ class LongOutageTest extends Scripted {
         lock.tryAcquireAsync();
         for (int i = 0; i < 8; i++) client.semaphore("gateway", 8).tryAcquireAsync();
         List<Question> buffered = List.copyOf(down.all);
-        buffered.forEach(Question::unknown);
+        client.all("first", "second").tryAcquireAsync();
+        List.copyOf(down.all).forEach(Question::unknown);
         stayDown(4 * LEASE.toMillis());
         int beforeRecovery = down.all.size();
         fault = release -> release.is(true);
         stayDown(1_000);
-        assertThat(down.all.subList(beforeRecovery, down.all.size()))
-                .allMatch(request -> request.verb().equals("leave"))
+        List<Question> releases = down.all.subList(beforeRecovery, down.all.size());
+        assertThat(releases).extracting(Question::verb).containsOnly("leave");
+        assertThat(releases).extracting(Question::name).containsOnly(NAME, "gateway", "first", "second");
+        assertThat(releases)
                 .extracting(Question::owner)
-                .hasSizeGreaterThanOrEqualTo(9)
                 .containsAll(buffered.stream().map(Question::owner).toList());
     }
 
