@@ -39,6 +39,17 @@ final class ServerErrorText {
     private static String redirect(RedisRedirectException redirect) {
         RedisURI to = redirect.getUrl();
         String kind = redirect instanceof RedisAskException ? "ASK " : "MOVED ";
-        return kind + redirect.getSlot() + " " + to.getHost() + ":" + to.getPort();
+        return kind + slot(redirect) + " " + to.getHost() + ":" + to.getPort();
+    }
+
+    /** The getter returns int in Redisson 3.52 and Integer in 4.8, so a direct call links against only one of them. */
+    private static String slot(RedisRedirectException redirect) {
+        try {
+            return String.valueOf(
+                    RedisRedirectException.class.getMethod("getSlot").invoke(redirect));
+        } catch (ReflectiveOperationException e) {
+            // The slot is only for messages: routing computes it from the key.
+            return "?";
+        }
     }
 }
