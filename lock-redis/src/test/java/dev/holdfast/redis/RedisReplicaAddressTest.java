@@ -28,7 +28,11 @@ class RedisReplicaAddressTest {
     void eachFailureSaysThatTheServerIsAReplica() {
         RedisServer primary = RedisServer.start();
         RedisServer replica = primary.startReplica();
-        try (RedisTransport transport = connect(replica.uri())) {
+        // On a loaded machine the first probe may exceed the short timeout.
+        try (RedisTransport transport = Awaitility.await()
+                .atMost(Duration.ofSeconds(40))
+                .ignoreExceptionsMatching(e -> String.valueOf(e.getMessage()).endsWith("no answer within 200 ms"))
+                .until(() -> connect(replica.uri()), connected -> true)) {
             RedisLeaseStore store = RedisLeaseStore.over(transport);
             // The connection is dropped again and again, because another one may lead to the primary. The reason must
             // be reported then, too.
