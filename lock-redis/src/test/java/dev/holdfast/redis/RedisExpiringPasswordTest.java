@@ -78,10 +78,19 @@ class RedisExpiringPasswordTest {
             AtomicInteger gaps = new AtomicInteger();
             transport.subscribe("news", message -> messages.release(), gaps::incrementAndGet);
             int connections = server.connections();
+            List<String> ids = server.connectionIds();
             int passwords = server.issued();
             // Each is new after half the lifetime of the last.
             Awaitility.await().atMost(40, TimeUnit.SECONDS).until(() -> server.issued() >= passwords + 5);
-            assertThat(server.connections()).as("connections").isEqualTo(connections);
+            if (isRedisson3()) {
+                // It sends AUTH while subscribed, which RESP2 forbids, and then closes the pub/sub connection.
+                assertThat(server.connectionIds())
+                        .filteredOn(ids::contains)
+                        .as("the application's connection, and ours for commands")
+                        .hasSize(2);
+            } else {
+                assertThat(server.connections()).as("connections").isEqualTo(connections);
+            }
             assertThat(lease.isHeld()).isTrue();
             // By the older protocol a connection ends its subscriptions for a moment.
             boolean hasGaps = ClientLibrary.chosen() != ClientLibrary.LETTUCE;
@@ -119,6 +128,11 @@ class RedisExpiringPasswordTest {
             assertThat(server.connections()).isEqualTo(connections);
             assertThat(logs.inFull()).noneMatch(each -> each.contains("canary-7f3a"));
         }
+    }
+
+    private static boolean isRedisson3() {
+        return ClientLibrary.chosen() == ClientLibrary.REDISSON
+                && System.getProperty("redisson.version", "").startsWith("3.");
     }
 
     @SuppressWarnings("deprecation") // Redisson 3 has these settings only for each kind of server

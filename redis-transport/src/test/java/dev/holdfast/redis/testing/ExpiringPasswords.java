@@ -72,6 +72,15 @@ public final class ExpiringPasswords implements AutoCloseable {
         return proxy.accepted();
     }
 
+    /** The ids of the clients' open connections. */
+    public List<String> connectionIds() {
+        return server.command("CLIENT", "LIST")
+                .lines()
+                .filter(line -> line.contains(" user=" + USER))
+                .map(line -> line.substring(0, line.indexOf(' ')))
+                .toList();
+    }
+
     @Override
     public void close() {
         proxy.close();
