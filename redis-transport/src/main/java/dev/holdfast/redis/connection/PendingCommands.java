@@ -159,16 +159,22 @@ public final class PendingCommands {
         int overdue = 0;
         long longestWait = 0;
         boolean untimedOverdue = false;
+        boolean renewalWaits = false;
         for (Command command : pending) {
             long waited = command.elapsedNanos();
             longestWait = Math.max(longestWait, waited);
-            if (waited < timeout.toNanos()) break;
+            boolean late = waited >= CommandTimeout.DEFAULT.toNanos();
+            renewalWaits |= late && command.untimed;
+            if (waited < timeout.toNanos()) {
+                if (late) continue;
+                break;
+            }
             overdue++;
             untimedOverdue |= command.untimed;
             command.expire();
         }
         // One late reply is no reason to reject other commands, unless its caller is still waiting.
-        silence.check(longestWait, overdue > 1 || untimedOverdue);
+        silence.check(longestWait, overdue > 1 || untimedOverdue, renewalWaits);
         if (dropRequested) {
             dropRequested = false;
             dropConnection.run();

@@ -17,6 +17,9 @@ import java.util.function.Function;
  *
  * <p>A long command timeout must not delay this until leases expire, so an early probe starts after 3 s. Callers are still waiting
  * then and their commands are still accepted, so the early probe takes more care not to overtake a live connection.
+ *
+ * <p>On a slow link a probe also overtakes a large value. So for one command timeout after a large request, only a waiting renewal
+ * starts an early probe. The same holds after an early drop, which may have cut off a large reply: its retry must get through.
  */
 final class SilenceWatch {
 
@@ -27,6 +30,9 @@ final class SilenceWatch {
 
     /** After a stall the server replies on all connections at once, in any order. */
     private static final long EARLY_PROBE_LEAD = Duration.ofMillis(250).toNanos();
+
+    /** In characters. A shorter argument takes under 3 s on a link of about 1 Mbit/s. */
+    private static final int LARGE_ARGUMENT = 100_000;
 
     private final TimeSource time;
     private final Duration timeout;
@@ -45,6 +51,9 @@ final class SilenceWatch {
     /** For how many nanoseconds the server may block this connection on request. */
     private volatile long blocksFor;
 
+    /** Until when silence may be the transfer of a large value. */
+    private volatile long transferUntil;
+
     private volatile boolean silent;
     private volatile boolean probing;
     private long nextProbe;
@@ -60,12 +69,20 @@ final class SilenceWatch {
         this.dropConnection = dropConnection;
         this.heardAt = time.nanos();
         this.nextProbe = heardAt;
+        this.transferUntil = heardAt;
     }
 
     void sending(List<String> command) {
         // WAIT and WAITAOF end with their timeout.
         if (command.get(0).startsWith("WAIT"))
             blocksFor = TimeUnit.MILLISECONDS.toNanos(Long.parseLong(command.get(command.size() - 1)));
+        for (String argument : command) {
+            if (argument.length() >= LARGE_ARGUMENT) expectTransfer();
+        }
+    }
+
+    private void expectTransfer() {
+        transferUntil = time.nanos() + timeout.toNanos();
     }
 
     void replied() {
@@ -87,8 +104,9 @@ final class SilenceWatch {
      *
      * @param longestWait the age of the oldest command in nanoseconds; 0 if there is none
      * @param suspicious whether the overdue commands justify a probe
+     * @param renewalWaits whether an untimed command has waited for the default command timeout
      */
-    void check(long longestWait, boolean suspicious) {
+    void check(long longestWait, boolean suspicious, boolean renewalWaits) {
         long now = time.nanos();
         if (heard) {
             heardAt = now;
@@ -97,12 +115,13 @@ final class SilenceWatch {
         }
         long silence = Math.min(longestWait, now - heardAt);
         silent = suspicious && silence >= timeout.toNanos();
+        boolean awaitsTransfer = now - transferUntil < 0 && !renewalWaits;
         if (silence >= MAX_TIMEOUTS * timeout.toNanos()) {
             dropConnection.run();
         } else if (silent && !probing && now - nextProbe >= 0) {
             nextProbe = now + timeout.toNanos() / 2;
             probe();
-        } else if (needsEarlyProbe(silence) && !probing && now - nextProbe >= 0) {
+        } else if (needsEarlyProbe(silence) && !awaitsTransfer && !probing && now - nextProbe >= 0) {
             nextProbe = now + CommandTimeout.DEFAULT.toNanos() / 2;
             probeEarly();
         }
@@ -125,7 +144,9 @@ final class SilenceWatch {
                 EARLY_PROBE,
                 Duration.ZERO,
                 () -> time.schedule(EARLY_PROBE_LEAD, () -> {
-                    if (heardAt == silentSince && !heard) dropConnection.run();
+                    if (heardAt != silentSince || heard) return;
+                    expectTransfer();
+                    dropConnection.run();
                 }));
     }
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 class LongTimeoutTest {
 
     private static final List<String> CALL = List.of("INCRBY", "key", "1");
+    private static final List<String> LARGE = List.of("SET", "key", "x".repeat(1_000_000));
 
     private final VirtualTime time = new VirtualTime();
     private final List<Connection> probes = new ArrayList<>();
@@ -64,6 +65,54 @@ class LongTimeoutTest {
         assertThat(probes).isEmpty();
         time.advance(Duration.ofSeconds(2));
         assertThat(probes).hasSize(1);
+    }
+
+    @Test
+    void aLargeRequestHasTheWholeTimeout() {
+        CompletionStage<?> call = connection.command(LARGE);
+        passWithAnsweredProbes(29);
+        connection.reply();
+        assertThat(call).isCompleted();
+    }
+
+    @Test
+    void theRetryOfACallWithASlowReplyHasTime() {
+        CompletionStage<?> first = connection.command(CALL);
+        passWithAnsweredProbes(4);
+        assertThat(first).isCompletedExceptionally();
+        connection.sent.clear();
+        CompletionStage<?> retry = connection.command(CALL);
+        passWithAnsweredProbes(28);
+        connection.reply();
+        assertThat(retry).isCompleted();
+    }
+
+    @Test
+    void aRenewalBehindALargeRequestFindsADeadConnection() {
+        var unused = connection.command(LARGE);
+        passWithAnsweredProbes(10);
+        connection.pending.begin(CALL, null, true, failure -> {}).markSent();
+        passWithAnsweredProbes(2);
+        assertThat(connection.dropped).isFalse();
+        passWithAnsweredProbes(2);
+        assertThat(connection.dropped).isTrue();
+    }
+
+    @Test
+    void earlyProbesResumeOneTimeoutAfterALargeRequest() {
+        var unused = connection.command(LARGE);
+        connection.reply();
+        time.advance(Duration.ofSeconds(30));
+        CompletionStage<?> call = connection.command(CALL);
+        passWithAnsweredProbes(4);
+        assertThat(call).isCompletedExceptionally();
+    }
+
+    private void passWithAnsweredProbes(int seconds) {
+        for (int i = 0; i < seconds * 10; i++) {
+            time.advance(Duration.ofMillis(100));
+            probes.forEach(Connection::reply);
+        }
     }
 
     private final class Connection implements CommandConnection {
