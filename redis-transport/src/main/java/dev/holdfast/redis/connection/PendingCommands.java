@@ -100,7 +100,8 @@ public final class PendingCommands {
     public Command begin(
             List<String> parts, @Nullable String ping, boolean untimed, Consumer<RuntimeException> onFailure) {
         String last = ping != null ? ping : parts.get(parts.size() - 1);
-        Command command = new Command(ping, RequestTags.isTag(last) ? last : null, untimed, onFailure);
+        Command command = new Command(
+                ping, RequestTags.isTag(last) ? last : null, untimed, SilenceWatch.isLarge(parts), onFailure);
         silence.sending(parts);
         pending.add(command);
         if (!timerRunning.get() && timerRunning.compareAndSet(false, true)) scheduleTimer();
@@ -159,12 +160,12 @@ public final class PendingCommands {
         int overdue = 0;
         long longestWait = 0;
         boolean untimedOverdue = false;
-        boolean renewalWaits = false;
+        boolean untimedWaits = false;
         for (Command command : pending) {
             long waited = command.elapsedNanos();
             longestWait = Math.max(longestWait, waited);
             boolean late = waited >= CommandTimeout.DEFAULT.toNanos();
-            renewalWaits |= late && command.untimed;
+            untimedWaits |= late && command.untimed;
             if (waited < timeout.toNanos()) {
                 if (late) continue;
                 break;
@@ -173,8 +174,9 @@ public final class PendingCommands {
             untimedOverdue |= command.untimed;
             command.expire();
         }
+        Command oldest = pending.peek();
         // One late reply is no reason to reject other commands, unless its caller is still waiting.
-        silence.check(longestWait, overdue > 1 || untimedOverdue, renewalWaits);
+        silence.check(longestWait, overdue > 1 || untimedOverdue, oldest != null && oldest.large, untimedWaits);
         if (dropRequested) {
             dropRequested = false;
             dropConnection.run();
@@ -221,6 +223,7 @@ public final class PendingCommands {
         private final @Nullable String tag;
 
         private final boolean untimed;
+        private final boolean large;
         private final Consumer<RuntimeException> onFailure;
         private final Thread caller = Thread.currentThread();
 
@@ -231,10 +234,15 @@ public final class PendingCommands {
         private @Nullable Reply own;
 
         private Command(
-                @Nullable String ping, @Nullable String tag, boolean untimed, Consumer<RuntimeException> onFailure) {
+                @Nullable String ping,
+                @Nullable String tag,
+                boolean untimed,
+                boolean large,
+                Consumer<RuntimeException> onFailure) {
             this.ping = ping;
             this.tag = tag;
             this.untimed = untimed;
+            this.large = large;
             this.onFailure = onFailure;
         }
 

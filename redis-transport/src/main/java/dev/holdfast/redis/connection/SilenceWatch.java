@@ -18,8 +18,9 @@ import java.util.function.Function;
  * <p>A long command timeout must not delay this until leases expire, so an early probe starts after 3 s. Callers are still waiting
  * then and their commands are still accepted, so the early probe takes more care not to overtake a live connection.
  *
- * <p>On a slow link a probe also overtakes a large value. So for one command timeout after a large request, only a waiting renewal
- * starts an early probe. The same holds after an early drop, which may have cut off a large reply: its retry must get through.
+ * <p>On a slow link a probe also overtakes a large value. So while the oldest command is large, only an untimed command, such as
+ * a lock's renewal, starts an early probe. The same holds for one command timeout after an early drop, which may have cut off a
+ * large reply: its retry must get through.
  */
 final class SilenceWatch {
 
@@ -51,8 +52,8 @@ final class SilenceWatch {
     /** For how many nanoseconds the server may block this connection on request. */
     private volatile long blocksFor;
 
-    /** Until when silence may be the transfer of a large value. */
-    private volatile long transferUntil;
+    /** Until when silence may be the retry of a large reply that an early drop has cut off. */
+    private volatile long retryUntil;
 
     private volatile boolean silent;
     private volatile boolean probing;
@@ -69,20 +70,20 @@ final class SilenceWatch {
         this.dropConnection = dropConnection;
         this.heardAt = time.nanos();
         this.nextProbe = heardAt;
-        this.transferUntil = heardAt;
+        this.retryUntil = heardAt;
     }
 
     void sending(List<String> command) {
         // WAIT and WAITAOF end with their timeout.
         if (command.get(0).startsWith("WAIT"))
             blocksFor = TimeUnit.MILLISECONDS.toNanos(Long.parseLong(command.get(command.size() - 1)));
-        for (String argument : command) {
-            if (argument.length() >= LARGE_ARGUMENT) expectTransfer();
-        }
     }
 
-    private void expectTransfer() {
-        transferUntil = time.nanos() + timeout.toNanos();
+    static boolean isLarge(List<String> command) {
+        for (String argument : command) {
+            if (argument.length() >= LARGE_ARGUMENT) return true;
+        }
+        return false;
     }
 
     void replied() {
@@ -104,9 +105,10 @@ final class SilenceWatch {
      *
      * @param longestWait the age of the oldest command in nanoseconds; 0 if there is none
      * @param suspicious whether the overdue commands justify a probe
-     * @param renewalWaits whether an untimed command has waited for the default command timeout
+     * @param uploading whether the oldest command {@linkplain #isLarge is large}
+     * @param untimedWaits whether an untimed command has waited for the default command timeout
      */
-    void check(long longestWait, boolean suspicious, boolean renewalWaits) {
+    void check(long longestWait, boolean suspicious, boolean uploading, boolean untimedWaits) {
         long now = time.nanos();
         if (heard) {
             heardAt = now;
@@ -115,7 +117,7 @@ final class SilenceWatch {
         }
         long silence = Math.min(longestWait, now - heardAt);
         silent = suspicious && silence >= timeout.toNanos();
-        boolean awaitsTransfer = now - transferUntil < 0 && !renewalWaits;
+        boolean awaitsTransfer = (uploading || now - retryUntil < 0) && !untimedWaits;
         if (silence >= MAX_TIMEOUTS * timeout.toNanos()) {
             dropConnection.run();
         } else if (silent && !probing && now - nextProbe >= 0) {
@@ -145,7 +147,7 @@ final class SilenceWatch {
                 Duration.ZERO,
                 () -> time.schedule(EARLY_PROBE_LEAD, () -> {
                     if (heardAt != silentSince || heard) return;
-                    expectTransfer();
+                    retryUntil = time.nanos() + timeout.toNanos();
                     dropConnection.run();
                 }));
     }

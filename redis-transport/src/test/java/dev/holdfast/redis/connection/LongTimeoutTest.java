@@ -99,9 +99,19 @@ class LongTimeoutTest {
     }
 
     @Test
-    void earlyProbesResumeOneTimeoutAfterALargeRequest() {
+    void onlyTheOldestRequestDefersTheProbe() {
         var unused = connection.command(LARGE);
         connection.reply();
+        List<CompletionStage<?>> calls = List.of(connection.command(CALL), connection.command(LARGE));
+        passWithAnsweredProbes(4);
+        assertThat(calls).allSatisfy(call -> assertThat(call).isCompletedExceptionally());
+    }
+
+    @Test
+    void earlyProbesResumeOneTimeoutAfterADrop() {
+        var unused = connection.command(CALL);
+        passWithAnsweredProbes(4);
+        assertThat(connection.dropped).isTrue();
         time.advance(Duration.ofSeconds(30));
         CompletionStage<?> call = connection.command(CALL);
         passWithAnsweredProbes(4);
