@@ -246,6 +246,24 @@ public abstract class ConversionContract extends SharedLockContract {
     }
 
     @Test
+    void aWriteLeaseIsNotHandedOverDuringItsDowngrade() {
+        Peer peer = peer(settings -> settings.patience(leases(5)));
+        LockLease writer = lasting(peer).writeLock().tryAcquire().orElseThrow();
+        CompletionStage<LockLease> next = lasting(peer).writeLock().acquireAsync();
+        peer.wire().fault(Verb.CONVERT, Fault.HELD_REPLY);
+        CompletionStage<LockLease> downgrade = lasting(peer).downgradeAsync(writer);
+        CompletionStage<ReleaseOutcome> released = writer.releaseAsync();
+        peer.wire().fault(Fault.NONE);
+        peer.wire().letGo();
+        await(released);
+        assertThat(failure(downgrade)).isInstanceOf(LeaseLostException.class);
+        try (LockLease second = await(next)) {
+            assertThat(mayRead()).as("a reader beside the next writer").isFalse();
+            assertThat(second.isHeld()).isTrue();
+        }
+    }
+
+    @Test
     void aLostLeaseCannotBeConverted() {
         Peer peer = peer();
         LockLease writer = write(peer);
