@@ -16,6 +16,7 @@ import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,10 @@ class DeploymentTest {
     }
 
     @Test
+    @DisabledIfSystemProperty(
+            named = "lettuce.version",
+            matches = "7[.]5[.].*",
+            disabledReason = "its SocketOptions need jdk.net")
     void aRuntimeWithoutJdkNetConnects() throws IOException {
         try (ChildJvm jvm = start("--limit-modules", "java.se", "-cp", CLASS_PATH)) {
             jvm.send("go");
