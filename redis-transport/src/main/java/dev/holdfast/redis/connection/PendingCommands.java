@@ -100,8 +100,7 @@ public final class PendingCommands {
     public Command begin(
             List<String> parts, @Nullable String ping, boolean untimed, Consumer<RuntimeException> onFailure) {
         String last = ping != null ? ping : parts.get(parts.size() - 1);
-        Command command = new Command(
-                ping, RequestTags.isTag(last) ? last : null, untimed, SilenceWatch.isLarge(parts), onFailure);
+        Command command = new Command(parts, ping, RequestTags.isTag(last) ? last : null, untimed, onFailure);
         silence.sending(parts);
         pending.add(command);
         if (!timerRunning.get() && timerRunning.compareAndSet(false, true)) scheduleTimer();
@@ -160,12 +159,12 @@ public final class PendingCommands {
         int overdue = 0;
         long longestWait = 0;
         boolean untimedOverdue = false;
-        boolean untimedWaits = false;
+        boolean urgentWaits = false;
         for (Command command : pending) {
             long waited = command.elapsedNanos();
             longestWait = Math.max(longestWait, waited);
             boolean late = waited >= CommandTimeout.DEFAULT.toNanos();
-            untimedWaits |= late && command.untimed;
+            urgentWaits |= late && command.urgent;
             if (waited < timeout.toNanos()) {
                 if (late) continue;
                 break;
@@ -176,7 +175,7 @@ public final class PendingCommands {
         }
         Command oldest = pending.peek();
         // One late reply is no reason to reject other commands, unless its caller is still waiting.
-        silence.check(longestWait, overdue > 1 || untimedOverdue, oldest != null && oldest.large, untimedWaits);
+        silence.check(longestWait, overdue > 1 || untimedOverdue, oldest != null && oldest.large, urgentWaits);
         if (dropRequested) {
             dropRequested = false;
             dropConnection.run();
@@ -223,6 +222,7 @@ public final class PendingCommands {
         private final @Nullable String tag;
 
         private final boolean untimed;
+        private final boolean urgent;
         private final boolean large;
         private final Consumer<RuntimeException> onFailure;
         private final Thread caller = Thread.currentThread();
@@ -234,15 +234,16 @@ public final class PendingCommands {
         private @Nullable Reply own;
 
         private Command(
+                List<String> parts,
                 @Nullable String ping,
                 @Nullable String tag,
                 boolean untimed,
-                boolean large,
                 Consumer<RuntimeException> onFailure) {
             this.ping = ping;
             this.tag = tag;
             this.untimed = untimed;
-            this.large = large;
+            this.urgent = untimed && !SilenceWatch.yieldsToTransfers(parts);
+            this.large = SilenceWatch.isLarge(parts);
             this.onFailure = onFailure;
         }
 

@@ -18,9 +18,9 @@ import java.util.function.Function;
  * <p>A long command timeout must not delay this until leases expire, so an early probe starts after 3 s. Callers are still waiting
  * then and their commands are still accepted, so the early probe takes more care not to overtake a live connection.
  *
- * <p>On a slow link a probe also overtakes a large value. So while the oldest command is large, only an untimed command, such as
+ * <p>On a slow link a probe also overtakes a large value. So while the oldest command is large, only an urgent command, such as
  * a lock's renewal, starts an early probe. The same holds for one command timeout after an early drop, which may have cut off a
- * large reply: its retry must get through.
+ * large reply: its retry needs the time.
  */
 final class SilenceWatch {
 
@@ -86,6 +86,11 @@ final class SilenceWatch {
         return false;
     }
 
+    /** A long transfer itself causes an idle check, and an early drop a topology query, so neither may cut off a transfer. */
+    static boolean yieldsToTransfers(List<String> command) {
+        return command.get(0).equals("PING") || command.get(0).equals("CLUSTER");
+    }
+
     void replied() {
         if (!established) established = true;
         ended();
@@ -106,9 +111,9 @@ final class SilenceWatch {
      * @param longestWait the age of the oldest command in nanoseconds; 0 if there is none
      * @param suspicious whether the overdue commands justify a probe
      * @param uploading whether the oldest command {@linkplain #isLarge is large}
-     * @param untimedWaits whether an untimed command has waited for the default command timeout
+     * @param urgentWaits whether an untimed command that does not {@linkplain #yieldsToTransfers yield} has waited for 3 s
      */
-    void check(long longestWait, boolean suspicious, boolean uploading, boolean untimedWaits) {
+    void check(long longestWait, boolean suspicious, boolean uploading, boolean urgentWaits) {
         long now = time.nanos();
         if (heard) {
             heardAt = now;
@@ -117,7 +122,7 @@ final class SilenceWatch {
         }
         long silence = Math.min(longestWait, now - heardAt);
         silent = suspicious && silence >= timeout.toNanos();
-        boolean awaitsTransfer = (uploading || now - retryUntil < 0) && !untimedWaits;
+        boolean awaitsTransfer = (uploading || now - retryUntil < 0) && !urgentWaits;
         if (silence >= MAX_TIMEOUTS * timeout.toNanos()) {
             dropConnection.run();
         } else if (silent && !probing && now - nextProbe >= 0) {

@@ -11,6 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A silent connection with a command timeout of 30 s, in virtual time. */
 class LongTimeoutTest {
@@ -88,10 +90,43 @@ class LongTimeoutTest {
     }
 
     @Test
-    void aRenewalBehindALargeRequestFindsADeadConnection() {
+    void aSecondCallerDoesNotCutOffALargeRequest() {
+        CompletionStage<?> upload = connection.command(LARGE);
+        passWithAnsweredProbes(7);
+        CompletionStage<?> second = new IdleCheck(connection, time).afterPing(() -> connection.command(CALL));
+        passWithAnsweredProbes(20);
+        connection.reply();
+        assertThat(upload).isCompleted();
+        assertThat(second).isCompleted();
+    }
+
+    @Test
+    void aTopologyQueryDoesNotCutOffARetry() {
+        CompletionStage<?> first = connection.command(CALL);
+        passWithAnsweredProbes(4);
+        assertThat(first).isCompletedExceptionally();
+        connection.sent.clear();
+        CompletionStage<?> retry = connection.command(CALL);
+        var unused = connection.command(List.of("CLUSTER", "NODES"), true);
+        passWithAnsweredProbes(20);
+        connection.reply();
+        assertThat(retry).isCompleted();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PING", "CLUSTER"})
+    void withoutATransferAnyCheckFindsADeadConnection(String check) {
+        var unused = connection.command(List.of(check), true);
+        passWithAnsweredProbes(4);
+        assertThat(connection.dropped).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"EVALSHA", "HELLO"})
+    void aRenewalOrItsRoleCheckBehindALargeRequestFindsADeadConnection(String command) {
         var unused = connection.command(LARGE);
         passWithAnsweredProbes(10);
-        connection.pending.begin(CALL, null, true, failure -> {}).markSent();
+        connection.pending.begin(List.of(command), null, true, failure -> {}).markSent();
         passWithAnsweredProbes(2);
         assertThat(connection.dropped).isFalse();
         passWithAnsweredProbes(2);
@@ -133,13 +168,17 @@ class LongTimeoutTest {
         private boolean dropped;
 
         void reply() {
-            sent.forEach(command -> command.received(List.of("1"), null));
-            sent.clear();
+            while (!sent.isEmpty()) sent.remove(0).received(List.of("1"), null);
         }
 
         @Override
         public CompletionStage<List<String>> command(List<String> parts) {
-            PendingCommands.Command command = pending.begin(parts, null, false, failure -> {});
+            return command(parts, false);
+        }
+
+        @Override
+        public CompletionStage<List<String>> command(List<String> parts, boolean untimed) {
+            PendingCommands.Command command = pending.begin(parts, null, untimed, failure -> {});
             command.markSent();
             sent.add(command);
             return command.outcome();
