@@ -47,11 +47,14 @@ public abstract class RunOnceContract extends Contract {
     /** Starts the job on each node repeatedly until the minimum since {@code began} is over. No node may run it. */
     private void nobodyRunsUntil(double minimum, long began, List<RunOnce> jobs) {
         Duration least = leases(minimum);
+        int before = runs.get();
         while (since(began).compareTo(least) < 0) {
             for (RunOnce job : jobs) {
                 Kind kind = starts(job);
                 // On a slow machine the last attempt may come after the minimum, and proves nothing then.
-                if (since(began).compareTo(least) < 0) assertThat(kind).isEqualTo(Kind.SKIPPED);
+                if (since(began).compareTo(least) >= 0) return;
+                assertThat(kind).isEqualTo(Kind.SKIPPED);
+                assertThat(runs).hasValue(before);
             }
             fixture.passes(leases(0.05));
         }
@@ -99,8 +102,8 @@ public abstract class RunOnceContract extends Contract {
         RunOnce elsewhere = job(peer(), 3);
         long began = fixture.time().nanos();
         assertThat(starts(here)).isEqualTo(Kind.RAN);
-        nobodyRunsUntil(3, began, List.of(elsewhere, here));
         assertThat(runs).hasValue(1);
+        nobodyRunsUntil(3, began, List.of(elsewhere, here));
         somebodyRuns(elsewhere);
     }
 
