@@ -22,6 +22,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A quorum whose members fail, lose their data, return, or have different clocks. */
 class QuorumLeaseStoreTest {
@@ -210,11 +212,17 @@ class QuorumLeaseStoreTest {
         assertThat(acquired(client).isHeld()).isTrue();
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     @DisplayName("a member that restarts empty gives no client a second majority")
-    void aMemberThatLostItsDataDoesNotVote() {
+    void aMemberThatLostItsDataDoesNotVote(boolean uninformed) {
         Client holder = quorum.client();
         Client other = quorum.client();
+        if (uninformed) {
+            // Its member list predates the restart, and it misses the member that still knows the holder.
+            quorum.await(acquired(other).releaseAsync());
+            other.connections.get(0).fault(Fault.REFUSED);
+        }
         holder.connections.get(2).fault(Fault.REFUSED);
         LockLease lease = acquired(holder);
         quorum.servers.get(1).restartEmpty();
