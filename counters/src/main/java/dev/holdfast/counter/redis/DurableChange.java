@@ -22,7 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * One change and its wait for replicas. The change writes a marker key, and a {@code WAIT} counts only if its own connection has just
- * rewritten that marker. So a promoted replica confirms the change only if it has it.
+ * rewritten that marker. So a promoted replica confirms the change only if it has it. Redis may evict the marker, which has a TTL, so
+ * the primary that made the change needs none: its replication ID identifies it.
  *
  * <p>Sending the change itself on the connection of the {@code WAIT} would prove the same. But it would queue behind earlier waits
  * there, and later calls on the counter would have to wait too, or overtake it.
@@ -35,6 +36,8 @@ final class DurableChange implements CounterStore {
     /** How long a marker outlasts its wait, for retries, if it is not deleted. */
     private static final Duration GRACE = Duration.ofMinutes(5);
 
+    private static final String UNKNOWN_HISTORY = "unknown";
+
     private static final Script MARK = Script.load(DurableChange.class, "counter_mark.lua");
     private static final Script UNMARK =
             Script.load(DurableChange.class, "counter_unmark.lua").allowOom().asUpkeep();
@@ -46,6 +49,9 @@ final class DurableChange implements CounterStore {
     private final String marker;
     private final Duration ttl;
     private volatile boolean unmarked;
+
+    /** The replication ID of the primary that made the change. */
+    private volatile String history = UNKNOWN_HISTORY;
 
     DurableChange(RedisCounterStore store, String marker, Duration timeout) {
         this.store = store;
@@ -83,8 +89,12 @@ final class DurableChange implements CounterStore {
         if (unmarked) return store.secure(name, wanted, timeout);
         return store.rewriteThenWait(marker, wanted, timeout).thenApply(waited -> {
             var unused = Futures.ask(() -> store.run(UNMARK, List.of(marker), List.of()));
-            return waited.answer().get(0).equals("written") ? waited.reached() : new Copies(0, false);
+            return hasChange(waited.answer()) ? waited.reached() : new Copies(0, false);
         });
+    }
+
+    private boolean hasChange(List<String> rewrite) {
+        return rewrite.get(0).equals("written") || (!history.equals(UNKNOWN_HISTORY) && history.equals(rewrite.get(1)));
     }
 
     @Override
@@ -96,6 +106,10 @@ final class DurableChange implements CounterStore {
                         Stream.concat(keys.stream(), Stream.of(marker)).toList(),
                         Stream.concat(Stream.of(RedisCounterStore.millis(ttl)), args.stream())
                                 .toList())
+                .thenApply(reply -> {
+                    history = reply.get(0);
+                    return reply.subList(1, reply.size());
+                })
                 .exceptionallyCompose(failure -> {
                     if (!(Futures.cause(failure) instanceof BackendUnavailableException refusal)
                             || !refusesKeys(refusal)) return CompletableFuture.failedFuture(failure);
@@ -123,7 +137,8 @@ final class DurableChange implements CounterStore {
 
     /** Keeps the script's name, which is a metric tag, and its flags. */
     private static Script marking(Script script) {
-        Script marking = Script.of(script.toString(), MARK.text(WITHOUT_SHEBANG) + "\n" + script.text(WITHOUT_SHEBANG));
+        Script marking = Script.of(
+                script.toString(), MARK.calling("durable_change", script).text(WITHOUT_SHEBANG));
         if (script.text(WITH_SHEBANG).equals(script.allowOom().text(WITH_SHEBANG))) marking = marking.allowOom();
         return script.isUpkeep() ? marking.asUpkeep() : marking;
     }

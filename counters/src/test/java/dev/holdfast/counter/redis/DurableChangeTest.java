@@ -57,6 +57,7 @@ class DurableChangeTest {
 
         private final RedisTransport waits;
         private final AtomicBoolean losesReply = new AtomicBoolean();
+        private volatile Runnable beforeWait = () -> {};
 
         Split(RedisTransport changes, RedisTransport waits) {
             super(changes);
@@ -83,6 +84,7 @@ class DurableChangeTest {
         @Override
         public CompletionStage<Waited> evalThenWait(
                 Script script, List<String> keys, List<String> args, Copies wanted, Duration timeout) {
+            beforeWait.run();
             return waits.evalThenWait(script, keys, args, wanted, timeout);
         }
     }
@@ -144,6 +146,64 @@ class DurableChangeTest {
             await().atMost(GENEROUS)
                     .until(() -> primary.command("EVAL", "return #redis.call('KEYS', '*:wait-*')", "0")
                             .equals("1"));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(ClientLibrary.class)
+    void thePrimaryThatMadeAChangeConfirmsItAfterTheMarkerWasEvicted(ClientLibrary library) {
+        try (RedisTransport waits = library.connect(primary.uri());
+                Split transport = new Split(library.connect(primary.uri()), waits);
+                Counters client = Counters.on(RedisCounterStore.over(transport))) {
+            transport.beforeWait = this::evictMarkers;
+            changes(client, transport).forEach(Runnable::run);
+            assertThat(servers.replica(0).command("GET", "holdfast:{stock}:count"))
+                    .isEqualTo("7");
+        }
+    }
+
+    private void evictMarkers() {
+        primary.command(
+                "EVAL",
+                "for _, key in ipairs(redis.call('KEYS', '*:wait-*')) do redis.call('DEL', key) end return 1",
+                "0");
+    }
+
+    @Test
+    void aPrimaryThatNeverHadAChangeDoesNotConfirmItWhereInfoIsForbidden() {
+        try (RedisServer old = RedisServer.start()) {
+            for (RedisServer server : List.of(old, primary))
+                server.command("ACL", "SETUSER", "no-info", "on", ">secret", "~*", "&*", "+@all", "-info");
+            try (RedisTransport promoted = ClientLibrary.chosen().connect(primary.uri("no-info", "secret"));
+                    Split transport =
+                            new Split(ClientLibrary.chosen().connect(old.uri("no-info", "secret")), promoted);
+                    Counters client = Counters.on(RedisCounterStore.over(transport));
+                    Counters unsplit = Counters.on(RedisCounterStore.over(promoted))) {
+                assertThatThrownBy(client.counter("c", DURABLE)::increment).isInstanceOf(DurabilityException.class);
+                assertThat(unsplit.counter("c", DURABLE).increment()).isOne();
+            }
+        }
+    }
+
+    @Test
+    void aPromotedReplicaConfirmsOnlyWhatItHasReceived() {
+        try (ReplicatedServers chain = ReplicatedServers.start(2);
+                RedisTransport waits =
+                        ClientLibrary.chosen().connect(chain.replica(0).uri());
+                Split transport =
+                        new Split(ClientLibrary.chosen().connect(chain.primary().uri()), waits);
+                Counters client = Counters.on(RedisCounterStore.over(transport))) {
+            RedisServer promoted = chain.replica(0);
+            transport.beforeWait = () -> {
+                await().atMost(GENEROUS)
+                        .until(() ->
+                                promoted.command("EXISTS", "holdfast:{c}:count").equals("1"));
+                promoted.command("REPLICAOF", "NO", "ONE");
+                chain.replica(1).command("REPLICAOF", promoted.host(), Integer.toString(promoted.port()));
+            };
+            assertThat(client.counter("c", DURABLE).increment()).isOne();
+            transport.beforeWait = () -> {};
+            assertThatThrownBy(client.counter("c", DURABLE)::increment).isInstanceOf(DurabilityException.class);
         }
     }
 

@@ -1,0 +1,14 @@
+-- counter_history.lua: identifies the write history of this server.
+--
+-- ARGV[n]  not used
+--
+-- returns  nothing; defines history
+--
+-- Redis draws a new replication ID when a server restarts or is promoted. So a primary has every write that a primary
+-- with the same ID has made. A replica shares its primary's ID, and an ACL or a hosted service may refuse INFO.
+
+-- The replication ID of this primary, or 'unknown'.
+local function history()
+  local info = redis.pcall('INFO', 'replication')
+  return type(info) == 'string' and string.match(info, 'role:master.-master_replid:(%x+)') or 'unknown'
+end
