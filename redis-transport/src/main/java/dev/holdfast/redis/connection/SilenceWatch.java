@@ -19,8 +19,8 @@ import java.util.function.Function;
  * then and their commands are still accepted, so the early probe takes more care not to overtake a live connection.
  *
  * <p>On a slow link a probe also overtakes a large value. So while the oldest command is large, only an urgent command, such as
- * a lock's renewal, starts an early probe. The same holds for one command timeout after an early drop, which may have cut off a
- * large reply: its retry needs the time.
+ * a lock's renewal, starts an early probe. Nothing does for one command timeout after an early drop, which may have cut off a
+ * large value. Its retry needs the time, and so does a renewal behind it, which repeated drops would fail until the lease expires.
  */
 final class SilenceWatch {
 
@@ -52,7 +52,7 @@ final class SilenceWatch {
     /** For how many nanoseconds the server may block this connection on request. */
     private volatile long blocksFor;
 
-    /** Until when silence may be the retry of a large reply that an early drop has cut off. */
+    /** Until when silence may be the retry of a large value that an early drop has cut off. */
     private volatile long retryUntil;
 
     private volatile boolean silent;
@@ -86,7 +86,7 @@ final class SilenceWatch {
         return false;
     }
 
-    /** A long transfer itself causes an idle check, and an early drop a topology query, so neither may cut off a transfer. */
+    /** A long upload itself causes an idle check, and a topology query can wait, so neither may cut off the upload. */
     static boolean yieldsToTransfers(List<String> command) {
         return command.get(0).equals("PING") || command.get(0).equals("CLUSTER");
     }
@@ -122,7 +122,7 @@ final class SilenceWatch {
         }
         long silence = Math.min(longestWait, now - heardAt);
         silent = suspicious && silence >= timeout.toNanos();
-        boolean awaitsTransfer = (uploading || now - retryUntil < 0) && !urgentWaits;
+        boolean awaitsTransfer = now - retryUntil < 0 || (uploading && !urgentWaits);
         if (silence >= MAX_TIMEOUTS * timeout.toNanos()) {
             dropConnection.run();
         } else if (silent && !probing && now - nextProbe >= 0) {

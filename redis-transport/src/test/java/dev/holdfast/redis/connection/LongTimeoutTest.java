@@ -133,6 +133,23 @@ class LongTimeoutTest {
         assertThat(connection.dropped).isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRenewalBehindASlowTransferIsCutOffOnlyOnce(boolean upload) {
+        List<String> transfer = upload ? LARGE : CALL;
+        var unused = connection.command(transfer);
+        CompletionStage<?> renewal = connection.command(List.of("EVALSHA"), true);
+        passWithAnsweredProbes(4);
+        assertThat(renewal).isCompletedExceptionally();
+        connection.sent.clear();
+        CompletionStage<?> transferAgain = connection.command(transfer);
+        CompletionStage<?> renewalAgain = connection.command(List.of("EVALSHA"), true);
+        passWithAnsweredProbes(15);
+        connection.reply();
+        assertThat(transferAgain).isCompleted();
+        assertThat(renewalAgain).isCompleted();
+    }
+
     @Test
     void onlyTheOldestRequestDefersTheProbe() {
         var unused = connection.command(LARGE);
