@@ -18,7 +18,7 @@ import org.springframework.core.ResolvableType;
  *
  * @param label the annotation and the method, for messages
  * @param kind whether the names are those of locks or of a semaphore
- * @param lease the TTL of what is acquired
+ * @param grace how long a cancelled {@code Mono} may go on, if that is over 30 s
  * @param reentrant whether a call may enter the hold of the call around it
  * @param onBusy whether to throw or to skip when the wait is over
  * @param patience null to wait for as long as it takes, zero not to wait
@@ -31,7 +31,7 @@ record Guard(
         Kind kind,
         List<Name> names,
         Source source,
-        Duration lease,
+        Duration grace,
         boolean reentrant,
         OnBusy onBusy,
         @Nullable Duration patience,

@@ -208,7 +208,7 @@ final class GuardReader {
                                 ? name(place, runOnce.value())
                                 : (target, arguments) -> jobs.of(place.qualified(), target)),
                 (holdfast, client, missing) -> LeaseSource.locks(holdfast, missing, options),
-                options.duration(),
+                options.maximumHold().orElse(options.duration()),
                 // A run that starts the job again would run it twice.
                 false,
                 OnBusy.SKIP,

@@ -8,13 +8,9 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Publisher;
 import org.reactivestreams.Subscription;
 import reactor.core.publisher.BaseSubscriber;
@@ -53,35 +49,26 @@ final class ReactiveWork extends BaseSubscriber<Object> {
     private final boolean singleValue;
     private final TimeSource time;
     private final Context context;
-    private final @Nullable ReactiveWork parent;
-
-    /** The unfinished calls inside the outermost one. Shared, because a set for each call would make recursion quadratic. */
-    private final Set<ReactiveWork> innerCalls;
+    private final CallScope scope;
 
     /** Also keeps the leases reachable, and so renewed, for as long as the work can signal. */
     private final Deque<Runnable> cleanups = new ConcurrentLinkedDeque<>();
 
-    private volatile boolean hasNested;
     private volatile boolean stopped;
-    private volatile boolean aborted;
 
     ReactiveWork(FluxSink<Object> caller, List<Guard> guards, boolean singleValue, TimeSource time) {
         this.caller = caller;
         this.guards = guards;
         this.singleValue = singleValue;
         this.time = time;
-        this.parent = caller.contextView().getOrDefault(ReactiveWork.class, null);
-        this.innerCalls = parent == null ? ConcurrentHashMap.newKeySet() : parent.innerCalls;
-        this.context = Context.of(caller.contextView()).put(ReactiveWork.class, this);
+        this.scope = new CallScope(caller.contextView().getOrDefault(CallScope.class, null));
+        this.context = Context.of(caller.contextView()).put(CallScope.class, scope);
     }
 
     /** Subscribes to a publisher that acquires, and calls the method if {@link #begin} allows it. */
     void run(Publisher<Object> work) {
-        if (parent != null) {
-            parent.hasNested = true;
-            innerCalls.add(this);
-            atEnd(() -> innerCalls.remove(this));
-        }
+        scope.begin(this);
+        atEnd(scope::end);
         caller.onCancel(this::callerCancelled);
         work.subscribe(this);
     }
@@ -114,7 +101,7 @@ final class ReactiveWork extends BaseSubscriber<Object> {
             cancel();
             cleanUp();
         } else if (state.get() == State.RUNNING) {
-            if (!singleValue || isInTransaction() || isAborted()) stop();
+            if (!singleValue || isInTransaction() || scope.isAborted()) stop();
             else {
                 awaitGrace(time.nanos());
                 request(1);
@@ -128,27 +115,11 @@ final class ReactiveWork extends BaseSubscriber<Object> {
                         entry.getKey() instanceof Class<?> key && key.getName().equals(TRANSACTION_KEY));
     }
 
-    private boolean isAborted() {
-        return aborted || isInside(outer -> outer.aborted);
-    }
-
-    private boolean isInside(Predicate<ReactiveWork> call) {
-        for (ReactiveWork outer = parent; outer != null; outer = outer.parent) if (call.test(outer)) return true;
-        return false;
-    }
-
-    /** The unfinished calls inside this one, at any depth, that meet the condition. */
-    private Stream<ReactiveWork> nested(Predicate<ReactiveWork> condition) {
-        return hasNested
-                ? innerCalls.stream().filter(condition).filter(work -> work.isInside(this::equals))
-                : Stream.empty();
-    }
-
-    /** The grace period is the longest lease in use. Nested calls come and go, so it is computed again when it is due. */
+    /** The grace period is the longest of the guards in use. Nested calls come and go, so it is computed again when it is due. */
     private void awaitGrace(long cancelledAt) {
-        long grace = Stream.concat(Stream.of(this), nested(work -> true))
+        long grace = Stream.concat(Stream.of(this), scope.nested(work -> true))
                 .flatMap(work -> work.guards.stream())
-                .mapToLong(guard -> guard.lease().toNanos())
+                .mapToLong(guard -> guard.grace().toNanos())
                 .reduce(MIN_GRACE_NANOS, Math::max);
         long remaining = grace - (time.nanos() - cancelledAt);
         if (remaining > 0) {
@@ -158,7 +129,7 @@ final class ReactiveWork extends BaseSubscriber<Object> {
         LOG.log(
                 Level.WARNING,
                 "{0} has not finished {1} s after its caller cancelled. It is cancelled, and its locks and permits are released."
-                        + " Work that should outlive its caller needs a longer lease.",
+                        + " Work that should outlive its caller needs a longer lease or atMost, or cache() on the returned Mono.",
                 guards.get(0).label(),
                 Duration.ofNanos(grace).toSeconds());
         // A cancellation runs the application's code, which must not block the timer.
@@ -166,11 +137,11 @@ final class ReactiveWork extends BaseSubscriber<Object> {
     }
 
     private boolean abort() {
-        aborted = true;
+        scope.abort();
         boolean first = stop();
         // Calls that are in their own grace period already. One that is not cancelled has another subscriber, as with
         // cache().
-        nested(work -> work.caller.isCancelled()).forEach(ReactiveWork::stop);
+        scope.nested(work -> work.caller.isCancelled()).forEach(ReactiveWork::stop);
         return first;
     }
 

@@ -10,9 +10,13 @@ import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.lock.testing.VirtualTime;
 import dev.holdfast.testing.TestServer;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,6 +29,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 import reactor.core.scheduler.Schedulers;
+import reactor.util.context.Context;
+import reactor.util.context.ContextView;
 
 /** How a result, a loss or a cancellation ends a guarded {@code Mono}, under one guard or several. */
 @Tag("long")
@@ -60,6 +66,11 @@ class ReactiveEndTest {
         @Locked("a")
         @Permits(name = "p", limit = 1)
         public Mono<String> both(Mono<String> work) {
+            return work;
+        }
+
+        @RunOnce(value = "job", atLeast = "1ms", atMost = "10m")
+        public Mono<String> job(Mono<String> work) {
             return work;
         }
 
@@ -186,6 +197,51 @@ class ReactiveEndTest {
     }
 
     @Test
+    void aPollerThatPassesOnItsContextKeepsNoEarlierCall() {
+        List<WeakReference<Object>> earlier = new ArrayList<>();
+        ContextView inherited = Context.empty();
+        for (int i = 0; i < 10; i++) {
+            inherited = contextOfACall(inherited);
+            earlier.add(new WeakReference<>(inherited.get(CallScope.class)));
+        }
+        inherited = contextOfACall(inherited);
+        CompletableFuture<String> running = begin(orders.locked(work).contextWrite(inherited));
+        eventually(() -> {
+            System.gc();
+            return earlier.stream().allMatch(call -> call.refersTo(null));
+        });
+        assertThat(running).isNotDone();
+    }
+
+    private ContextView contextOfACall(ContextView inherited) {
+        AtomicReference<ContextView> seen = new AtomicReference<>();
+        orders.slow(Mono.deferContextual(context -> {
+                    seen.set(context);
+                    return Mono.empty();
+                }))
+                .contextWrite(inherited)
+                .block(LIMIT);
+        return seen.get();
+    }
+
+    @Test
+    void aLossReachesACallWhoseParentsHaveEnded() {
+        AtomicReference<ContextView> outermost = new AtomicReference<>();
+        Sinks.One<String> other = Sinks.one();
+        CompletableFuture<String> result = orders.locked(Mono.deferContextual(context -> {
+                    outermost.set(context);
+                    return other.asMono();
+                }))
+                .toFuture();
+        eventually(() -> other.currentSubscriberCount() == 1);
+        begin(orders.permit(work).contextWrite(contextOfACall(contextOfACall(outermost.get()))))
+                .cancel(true);
+        assertThat(reply.currentSubscriberCount()).isOne();
+        assertLossFails(result);
+        assertCancelledAndReleased();
+    }
+
+    @Test
     void aLossSparesANestedCallThatIsSharedWithOthers() {
         Mono<String> shared = orders.permit(work).cache();
         assertLossFails(begin(orders.locked(shared)));
@@ -208,6 +264,23 @@ class ReactiveEndTest {
         begin(outermost ? orders.slow(orders.locked(work)) : orders.locked(orders.slow(work)))
                 .cancel(true);
         assertGrace(300);
+    }
+
+    @Test
+    void aJobHasItsMaximumHoldAsGracePeriod() {
+        begin(orders.job(orders.locked(work))).cancel(true);
+        assertGrace(600);
+    }
+
+    @Test
+    void cacheLetsWorkUnderPermitsOutliveItsCaller() {
+        begin(orders.permit(work).cache()).cancel(true);
+        time.advance(Duration.ofHours(1));
+        assertThat(logs.warnings()).isEmpty();
+        assertThat(reply.currentSubscriberCount()).isOne();
+        assertThat(holdfast.semaphore("p", 1).tryAcquire()).isEmpty();
+        reply.tryEmitValue("done");
+        assertCancelledAndReleased();
     }
 
     @Test
