@@ -9,6 +9,11 @@
 
 -- The replication ID of this primary, or 'unknown'.
 local function history()
+  -- A denied command would enter the ACL log. Redis 6.2 lacks this check.
+  local checked, allowed = pcall(redis.acl_check_cmd, 'INFO', 'replication')
+  if checked and not allowed then
+    return 'unknown'
+  end
   local info = redis.pcall('INFO', 'replication')
   return type(info) == 'string' and string.match(info, 'role:master.-master_replid:(%x+)') or 'unknown'
 end

@@ -181,6 +181,11 @@ class DurableChangeTest {
                     Counters unsplit = Counters.on(RedisCounterStore.over(promoted))) {
                 assertThatThrownBy(client.counter("c", DURABLE)::increment).isInstanceOf(DurabilityException.class);
                 assertThat(unsplit.counter("c", DURABLE).increment()).isOne();
+                if (!RedisServer.isOlderThanSeven())
+                    assertThat(primary.command("ACL", "LOG"))
+                            .as("denials, and their contexts")
+                            .contains("toplevel")
+                            .doesNotContain("lua");
             }
         }
     }
