@@ -129,7 +129,7 @@ final class ReactiveWork extends BaseSubscriber<Object> {
         LOG.log(
                 Level.WARNING,
                 "{0} has not finished {1} s after its caller cancelled. It is cancelled, and its locks and permits are released."
-                        + " Work that should outlive its caller needs a longer lease or atMost, or cache() on the returned Mono.",
+                        + " Work that should outlive its caller needs a longer lease or atMost, or cache() in the caller (not inside the method).",
                 guards.get(0).label(),
                 Duration.ofNanos(grace).toSeconds());
         // A cancellation runs the application's code, which must not block the timer.

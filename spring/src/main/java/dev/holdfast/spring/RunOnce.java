@@ -43,7 +43,7 @@ public @interface RunOnce {
     /**
      * {@return after how long a run that has not ended loses the job to the next instance} Such as {@code 1h}. The lease is no
      * longer renewed then, and ends up to 30 s later. By default never, as long as the instance lives. A cancelled
-     * {@code Mono} has this time to finish, and at least 30 s.
+     * {@code Mono} may go on until then.
      */
     String atMost() default "";
 
