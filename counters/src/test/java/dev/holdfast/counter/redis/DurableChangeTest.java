@@ -18,6 +18,7 @@ import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.redis.ForwardingTransport;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.Script;
+import dev.holdfast.redis.ServerTraits;
 import dev.holdfast.redis.Slots;
 import dev.holdfast.redis.Waited;
 import dev.holdfast.redis.testing.ClientLibrary;
@@ -188,6 +189,15 @@ class DurableChangeTest {
                             .doesNotContain("lua");
             }
         }
+    }
+
+    @Test
+    void aReplicaDoesNotReportThePrimarysReplicationId() {
+        String script =
+                Script.load(DurableChange.class, "counter_history.lua").text(new ServerTraits("6.2", false, false))
+                        + "\nreturn history()";
+        assertThat(primary.command("EVAL", script, "0")).matches("\\p{XDigit}{40}");
+        assertThat(servers.replica(0).command("EVAL", script, "0")).isEqualTo("unknown");
     }
 
     @Test
