@@ -7,6 +7,7 @@ import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.memory.InMemoryLeaseStore;
+import dev.holdfast.lock.testing.FaultyStore;
 import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.lock.testing.VirtualTime;
 import java.time.Duration;
@@ -89,5 +90,64 @@ class SelfWaitTest {
                     .isEmpty();
             assertThat(held.isHeld()).isTrue();
         }
+    }
+
+    @Test
+    void aNestedReadBehindAWriterIsLogged() throws InterruptedException {
+        var both = locks.readWriteLock("a");
+        assertThat(warningsOf(both.readLock()::acquire, () -> {
+                    both.writeLock().acquireAsync();
+                    return both.readLock().acquire();
+                }))
+                .singleElement()
+                .asString()
+                .contains("waits for read 'a' while it holds read 'a'", "waiting writer", "asJavaLock()");
+    }
+
+    @Test
+    void aNestedReadThatWaitsForASlowStoreIsNotLogged() throws InterruptedException {
+        FaultyStore store = new FaultyStore(new InMemoryLeaseStore(time));
+        Locks slow = Locks.builder(store).time(time).build();
+        var read = slow.readWriteLock("a").readLock();
+        assertThat(warningsOf(read::acquire, () -> {
+                    time.advance(Duration.ofSeconds(8));
+                    store.fault(FaultyStore.Fault.HELD_REQUEST);
+                    return read.acquire();
+                }))
+                .isEmpty();
+        store.fault(FaultyStore.Fault.NONE);
+        store.letGo();
+        time.advance(Duration.ofMinutes(1));
+        slow.close();
+    }
+
+    @Test
+    void aReaderBehindAWriterThatWaitsForAnotherThreadIsNotLogged() throws InterruptedException {
+        var both = locks.readWriteLock("a");
+        try (Lease held = both.readLock().acquire()) {
+            var writer = both.writeLock().acquireAsync().toCompletableFuture();
+            assertThat(warningsOf(locks.lock("b")::acquire, both.readLock()::acquire))
+                    .isEmpty();
+            assertThat(held.isHeld()).isTrue();
+            writer.cancel(false);
+        }
+    }
+
+    @Test
+    void theAdviceInsideAMultiLockIsToPassItsLease() throws InterruptedException {
+        assertThat(warningsOf(locks.all("a", "b")::acquire, locks.lock("a")::acquire))
+                .singleElement()
+                .asString()
+                .contains("pass its lease")
+                .doesNotContain("asJavaLock()");
+    }
+
+    @Test
+    void theAdviceForANestedMultiLockIsToAcquireAllNamesAtOnce() throws InterruptedException {
+        assertThat(warningsOf(locks.lock("a")::acquire, locks.all("a", "b")::acquire))
+                .singleElement()
+                .asString()
+                .contains("in one all(...)")
+                .doesNotContain("asJavaLock()");
     }
 }

@@ -2,15 +2,22 @@ package dev.holdfast.lock.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
+import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.internal.BoundedExecutor;
+import dev.holdfast.lock.internal.ElectionLock;
+import dev.holdfast.lock.internal.GrantExecutor;
 import dev.holdfast.lock.serial.SerialExecutor;
 import dev.holdfast.lock.testing.FaultyStore;
 import dev.holdfast.lock.testing.FaultyStore.Fault;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Phaser;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,41 +34,95 @@ class BlockedContinuationsTest {
         locks.close();
     }
 
+    private enum Queue {
+        NONE,
+        GRANTS,
+        OTHER_RESULTS
+    }
+
     /** The reply is held back until the continuation is attached, so that it does not run on this thread. */
-    private boolean isBounded(Supplier<CompletionStage<?>> call) {
+    private Queue queueOf(Supplier<CompletionStage<?>> call) {
         store.fault(Fault.HELD_REQUEST);
-        CompletableFuture<Boolean> bounded = new CompletableFuture<>();
-        call.get().whenComplete((result, failure) -> {
-            bounded.complete(StackWalker.getInstance()
-                    .walk(frames ->
-                            frames.anyMatch(frame -> frame.getClassName().equals(BoundedExecutor.class.getName()))));
+        CompletionStage<Queue> queue = call.get().handle((result, failure) -> {
+            Object value = result instanceof Optional<?> optional ? optional.orElse(null) : result;
+            if (value instanceof Lease lease) lease.close();
+            if (isCalledBy(GrantExecutor.class)) return Queue.GRANTS;
+            return isCalledBy(BoundedExecutor.class) ? Queue.OTHER_RESULTS : Queue.NONE;
         });
         store.fault(Fault.NONE);
         store.letGo();
-        return bounded.join();
+        return queue.toCompletableFuture().join();
+    }
+
+    private static boolean isCalledBy(Class<?> type) {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals(type.getName())));
     }
 
     @Test
-    void grantsReleasesAndSerialResultsNeverWaitForAThread() throws InterruptedException {
-        assertThat(isBounded(locks.lock("lock")::acquireAsync)).isFalse();
-        assertThat(isBounded(locks.semaphore("permit", 2)::tryAcquireAsync)).isFalse();
-        assertThat(isBounded(locks.all("a", "b")::acquireAsync)).isFalse();
-        assertThat(isBounded(locks.lock("released").acquire()::releaseAsync)).isFalse();
+    void grantsHaveAQueueOfTheirOwn() throws InterruptedException {
+        assertThat(queueOf(locks.lock("lock")::acquireAsync)).isEqualTo(Queue.GRANTS);
+        assertThat(queueOf(locks.semaphore("permit", 2)::tryAcquireAsync)).isEqualTo(Queue.GRANTS);
+        assertThat(queueOf(locks.all("a", "b")::acquireAsync)).isEqualTo(Queue.GRANTS);
         LockLease read = locks.readWriteLock("table").readLock().acquire();
-        assertThat(isBounded(() -> locks.readWriteLock("table").tryUpgradeAsync(read)))
-                .isFalse();
+        assertThat(queueOf(() -> locks.readWriteLock("table").tryUpgradeAsync(read)))
+                .isEqualTo(Queue.GRANTS);
+    }
+
+    @Test
+    void electionsReleasesAndSerialResultsNeverWaitForAThread() throws InterruptedException {
+        assertThat(queueOf(((ElectionLock.Fenced) locks.lock("leader"))::campaignAsync))
+                .isEqualTo(Queue.NONE);
+        assertThat(queueOf(locks.lock("released").acquire()::releaseAsync)).isEqualTo(Queue.NONE);
         try (SerialExecutor serial = SerialExecutor.on(locks)) {
-            assertThat(isBounded(() -> serial.submit("customer", lease -> 1))).isFalse();
+            assertThat(queueOf(() -> serial.submit("customer", lease -> 1))).isEqualTo(Queue.NONE);
         }
+    }
+
+    @Test
+    void aGrantThatAContinuationRequestedNeverWaitsForAThread() throws InterruptedException {
+        LockLease held = locks.lock("outer").acquire();
+        var inner = locks.lock("outer").acquireAsync().thenApply(lease -> {
+            lease.close();
+            return queueOf(locks.lock("inner")::acquireAsync);
+        });
+        held.release();
+        assertThat(inner.toCompletableFuture().join()).isEqualTo(Queue.NONE);
+    }
+
+    @Test
+    void anApplicationsExecutorGetsItsGrantsDirectly() {
+        try (Locks own =
+                Locks.builder(store).callbacks(task -> new Thread(task).start()).build()) {
+            assertThat(queueOf(own.lock("lock")::acquireAsync)).isEqualTo(Queue.NONE);
+        }
+    }
+
+    @Test
+    void moreContinuationsThanThreadsCanWaitForEachOther() {
+        Phaser allStarted = new Phaser(260);
+        store.fault(Fault.HELD_REQUEST);
+        var outcomes = IntStream.range(0, 260)
+                .mapToObj(order -> locks.lock("order:" + order)
+                        .acquireAsync()
+                        .thenApply(lease -> {
+                            allStarted.arriveAndAwaitAdvance();
+                            return lease.release();
+                        })
+                        .toCompletableFuture())
+                .toList();
+        store.fault(Fault.NONE);
+        store.letGo();
+        assertThat(outcomes).map(CompletableFuture::join).containsOnly(ReleaseOutcome.RELEASED);
     }
 
     @Test
     void emptyResultsAndFailuresShareTheBoundedThreads() throws InterruptedException {
         var permit = locks.semaphore("permit", 1).acquire();
-        assertThat(isBounded(locks.semaphore("permit", 1)::tryAcquireAsync)).isTrue();
-        assertThat(isBounded(locks.semaphore("permit", 2)::tryAcquireAsync))
+        assertThat(queueOf(locks.semaphore("permit", 1)::tryAcquireAsync)).isEqualTo(Queue.OTHER_RESULTS);
+        assertThat(queueOf(locks.semaphore("permit", 2)::tryAcquireAsync))
                 .as("another size")
-                .isTrue();
+                .isEqualTo(Queue.OTHER_RESULTS);
         permit.release();
     }
 }
