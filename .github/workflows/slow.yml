@@ -28,6 +28,7 @@ jobs:
           - mvn surefire:test -pl counters -Dtest=RedisFleetTest -Dholdfast.fleet=true
           - mvn surefire:test -pl examples -Dtest=RealTrackTest -Dholdfast.races=all
           - mvn surefire:test -pl lock-core -Dtest='MariaGatesTest*'
+          - mvn surefire:test -Pfull -pl lock-core -Dtest=SimulationTest -Dholdfast.simulation.seeds=2400
           - tools/mutants/run
           - .ci/outside
           - mvn surefire:test -Pfull -pl redis-transport,lock-redis,counters -Dholdfast.redis.transport=redisson

@@ -1,5 +1,6 @@
 package dev.holdfast.lock.simulation;
 
+import dev.holdfast.lock.Durability;
 import dev.holdfast.lock.HoldfastException;
 import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseOptions;
@@ -34,6 +35,10 @@ final class Caller implements Actor {
 
     private void think() {
         if (simulation.isOver()) return;
+        if (simulation.features.equalOptions() && random.nextInt(4) > 0) {
+            process.after(random.nextDouble(), this::ask);
+            return;
+        }
         double longest = simulation.faults.lease() / 4.0;
         double untilBurst = longest - simulation.time.elapsedNanos() / 1e6 % longest;
         process.after(simulation.bursts ? untilBurst + random.nextDouble() : random.nextDouble() * longest, this::ask);
@@ -44,6 +49,7 @@ final class Caller implements Actor {
         LockOperation operation = operation();
         int verb = random.nextInt(10);
         SimulatedRequest asked = simulation.checker.asks(process, id, operation, verb > 1);
+        asked.untimed = verb > 3;
         request = asked;
         CompletableFuture<Lease> stage = switch (verb) {
             case 0, 1 -> operation.attempt();
@@ -55,6 +61,11 @@ final class Caller implements Actor {
             simulation.eventCounts.count(Event.PARALLEL_ATTEMPT);
         if (verb > 3 && random.nextDouble() < simulation.faults.givingUp())
             process.after(random.nextDouble() * simulation.faults.lease() * 2, () -> giveUp(asked, stage));
+        // A revocation at a random time would hardly ever meet a grant whose reply is in flight.
+        if (simulation.features.revocations() && random.nextInt(100) == 0)
+            simulation.after(
+                    random.nextDouble() * 5,
+                    () -> simulation.revocations.revoke(operation.target.names().get(0)));
         asked.cancel = () -> giveUp(asked, stage);
     }
 
@@ -64,6 +75,7 @@ final class Caller implements Actor {
         return switch (simulation.scenario) {
             case RETENTION -> LockOperation.to(process.locks.lock(name, retained()));
             case LOCK, QUORUM -> LockOperation.to(process.locks.lock(name, options()));
+            case PLAIN -> LockOperation.to(process.locks.plainLock(name).withOptions(options()));
             case SEVERAL -> random.nextInt(3) == 0 ? LockOperation.to(process.locks.lock(name, options())) : several();
             case SEMAPHORE -> {
                 int size = simulation.size(which);
@@ -100,12 +112,21 @@ final class Caller implements Actor {
                 LeaseOptions.defaults().withDuration(Duration.ofMillis(random.nextInt(4) == 0 ? lease * 2L : lease));
         if (random.nextInt(4) == 0) options = options.withRenewal(LeaseOptions.Renewal.MANUAL);
         if (random.nextInt(10) == 0) options = options.withMaximumHold(Duration.ofMillis(lease / 2));
+        if (simulation.features.durability() && random.nextInt(3) > 0)
+            options = options.withDurability(Durability.replicas(1, Duration.ofMillis(lease / 10)));
+        if (simulation.features.minimumHolds() && options.maximumHold().isEmpty() && random.nextInt(10) == 0)
+            options = options.withMinimumHold(Duration.ofMillis(1 + random.nextInt(lease * 3 / 2)));
         return options;
     }
 
     private LeaseOptions retained() {
-        if (random.nextInt(8) == 0) return options();
-        return options().withRetention(Duration.ofMillis(1 + random.nextInt(simulation.faults.lease() * 2)));
+        // Only a caller with equal options takes a retained lease over.
+        Duration lease = Duration.ofMillis(simulation.faults.lease());
+        if (simulation.features.equalOptions() && random.nextInt(10) > 0)
+            return LeaseOptions.defaults().withDuration(lease).withRetention(lease.multipliedBy(2));
+        LeaseOptions options = options();
+        if (random.nextInt(8) == 0 || !options.minimumHold().isZero()) return options;
+        return options.withRetention(Duration.ofMillis(1 + random.nextInt(simulation.faults.lease() * 2)));
     }
 
     private void giveUp(SimulatedRequest asked, CompletableFuture<Lease> stage) {

@@ -2,6 +2,7 @@ package dev.holdfast.lock.simulation;
 
 import static dev.holdfast.lock.simulation.Scenario.ELECTION;
 import static dev.holdfast.lock.simulation.Scenario.LOCK;
+import static dev.holdfast.lock.simulation.Scenario.PLAIN;
 import static dev.holdfast.lock.simulation.Scenario.QUORUM;
 import static dev.holdfast.lock.simulation.Scenario.READ_WRITE;
 import static dev.holdfast.lock.simulation.Scenario.RETENTION;
@@ -13,14 +14,14 @@ import java.util.Set;
 
 /** Events that have to occur in the runs of a scenario. Without them the runs would prove nothing about it. */
 enum Event {
-    HOLD(LOCK, RETENTION, SEMAPHORE, READ_WRITE, SEVERAL, QUORUM),
+    HOLD(LOCK, PLAIN, RETENTION, SEMAPHORE, READ_WRITE, SEVERAL, QUORUM),
     HAND_OVER(LOCK, RETENTION, READ_WRITE, SEVERAL, QUORUM),
-    NOTHING_GOT(LOCK, RETENTION, SEMAPHORE, READ_WRITE, SEVERAL, QUORUM),
-    FAILURE(LOCK, RETENTION, SEMAPHORE, READ_WRITE, SEVERAL, ELECTION, QUORUM),
-    GIVING_UP(LOCK, RETENTION, SEMAPHORE, READ_WRITE, SEVERAL, QUORUM),
-    LOSS(LOCK, RETENTION, SEMAPHORE, READ_WRITE, SEVERAL, QUORUM),
-    UNKNOWN_RELEASE(LOCK, RETENTION, SEMAPHORE, READ_WRITE, SEVERAL, QUORUM),
-    QUEUED_GRANT,
+    NOTHING_GOT(LOCK, PLAIN, RETENTION, SEMAPHORE, READ_WRITE, SEVERAL, QUORUM),
+    FAILURE(LOCK, PLAIN, RETENTION, SEMAPHORE, READ_WRITE, SEVERAL, ELECTION, QUORUM),
+    GIVING_UP(LOCK, PLAIN, RETENTION, SEMAPHORE, READ_WRITE, SEVERAL, QUORUM),
+    LOSS(LOCK, PLAIN, RETENTION, SEMAPHORE, READ_WRITE, SEVERAL, QUORUM),
+    UNKNOWN_RELEASE(LOCK, PLAIN, RETENTION, SEMAPHORE, READ_WRITE, SEVERAL, QUORUM),
+    QUEUED_GRANT(LOCK, RETENTION, SEMAPHORE, READ_WRITE, SEVERAL, ELECTION, QUORUM),
     /** A queued client that has not asked for so long that it may be skipped. */
     SILENCE(LOCK, RETENTION, SEMAPHORE, READ_WRITE, SEVERAL, ELECTION),
     /** A waiter was told that it is far back in its queue. */
@@ -55,18 +56,27 @@ enum Event {
     RENEWED_TOGETHER(SEVERAL),
     /** Several queued releases, sent by one command. */
     RELEASED_TOGETHER(SEVERAL),
-    /** A grant number written back to a member that had granted a smaller one. */
-    WRITE_BACK(QUORUM),
+    /** A grant number written back to a member that had granted a smaller one, or reserved for a retained lease. */
+    WRITE_BACK(QUORUM, RETENTION),
     /** A process whose configuration names another server in place of one member. */
     OTHER_LIST(QUORUM),
     /** A member that does not vote, because it may have lost earlier votes. */
     ABSTENTION(QUORUM),
+    /** A call that was not retried, because the outage had outlasted the default retry timeout. */
+    FAIL_FAST(LOCK, RETENTION, SEMAPHORE, READ_WRITE, SEVERAL, PLAIN),
+    DURABLE_HOLD(LOCK, RETENTION, SEMAPHORE, READ_WRITE, SEVERAL, PLAIN),
+    MINIMUM_HOLD(LOCK, RETENTION, SEVERAL, PLAIN),
     // ---- injected faults
+    REPLICAS_LATE(LOCK, RETENTION, SEMAPHORE, READ_WRITE, SEVERAL, PLAIN),
+    REVOCATION(LOCK, RETENTION, SEMAPHORE, READ_WRITE, SEVERAL, ELECTION),
+    RECONNECT,
+    /** A suspension with a reconnect, which is how a process starts from a snapshot. */
+    RESTORE,
     COMMAND_LOST,
     REPLY_LOST,
     REPEATED,
     ARRIVED_AFTER_RESET,
-    MESSAGE_LOST,
+    MESSAGE_LOST(LOCK, RETENTION, SEMAPHORE, READ_WRITE, SEVERAL, ELECTION, QUORUM),
     RESET,
     SLOW_LINK,
     DEAFNESS,
@@ -79,7 +89,7 @@ enum Event {
     DATA_LOSS,
     CLOCK_JUMP,
     /** The server was wrong about whether a client listens. */
-    MISCOUNT;
+    MISCOUNT(LOCK, RETENTION, SEMAPHORE, READ_WRITE, SEVERAL, ELECTION, QUORUM);
 
     private final Set<Scenario> families;
 

@@ -31,15 +31,16 @@ record FaultProfile(
         double givingUp,
         double miscounts) {
 
-    static FaultProfile of(Random random) {
-        if (random.nextInt(5) == 0) return mild(random);
-        boolean calm = random.nextInt(6) == 0;
-        int lease = new int[] {400, 1000, 1000, 2500, 6000}[random.nextInt(5)];
-        boolean backward = random.nextBoolean();
+    /** With {@code rareFaults} the server loses data, its clock jumps forward, and waits are long enough to skip a silent waiter. */
+    static FaultProfile of(Random random, boolean rareFaults) {
+        if (!rareFaults && random.nextInt(5) == 0) return mild(random);
+        boolean calm = !rareFaults && random.nextInt(6) == 0;
+        int lease = rareFaults ? 6000 : new int[] {400, 1000, 1000, 2500, 6000}[random.nextInt(5)];
+        boolean backward = !rareFaults && random.nextBoolean();
         return new FaultProfile(
                 calm,
                 false,
-                2 + random.nextInt(3),
+                rareFaults ? 6 : 2 + random.nextInt(3),
                 1 + random.nextInt(3),
                 1 + random.nextInt(2),
                 lease,
@@ -54,8 +55,8 @@ record FaultProfile(
                 calm ? 0 : every(random, lease * 6),
                 calm ? 0 : every(random, lease * 8),
                 calm ? 0 : every(random, lease * 4),
-                calm || backward ? 0 : rarely(random, lease * 8),
-                calm ? 0 : rarely(random, lease * 8),
+                calm || backward ? 0 : rarely(random, rareFaults, lease * 8),
+                calm ? 0 : rarely(random, rareFaults, lease * 8),
                 backward,
                 calm ? 0 : 0.01,
                 calm ? 0 : some(random, 0.5),
@@ -73,6 +74,10 @@ record FaultProfile(
         return new FaultProfile(
                 false, true, processes, callers, 1, lease, true, 0, 0, 0, 0, resets, deafness, pauses, 0, 0, 0, 0, 0,
                 false, 0.01, 0, 0);
+    }
+
+    boolean isSevere() {
+        return !calm && !mild;
     }
 
     /** The length of a fault, in milliseconds: up to so many leases, unless the faults are mild. */
@@ -120,8 +125,8 @@ record FaultProfile(
         return random.nextInt(2) == 0 ? 0 : mean;
     }
 
-    private static int rarely(Random random, int mean) {
-        return random.nextInt(6) > 0 ? 0 : mean;
+    private static int rarely(Random random, boolean always, int mean) {
+        return always || random.nextInt(6) == 0 ? mean : 0;
     }
 
     /** Whether the server never loses a lease, and no command is overtaken by its own repetition. */

@@ -10,12 +10,13 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Shows that a refactoring does not change the engine's behaviour. {@code -Dholdfast.simulation.histories=FILE} writes
- * one line for each seed, with the number of its events and a fingerprint of them. Two versions of the engine that behave
- * alike write the same file. {@code -Dholdfast.simulation.seeds=N} sets the number of seeds.
+ * one line for each seed, with the number of its events and a fingerprint of them, which covers each store call with its
+ * arguments and time. Two versions of the engine that behave alike write the same file.
+ * {@code -Dholdfast.simulation.seeds=N} sets the number of seeds.
  */
 class HistoriesTest {
 
-    private static final long SEEDS = Long.getLong("holdfast.simulation.seeds", 1200);
+    private static final long SEEDS = Long.getLong("holdfast.simulation.seeds", 1400);
 
     @Test
     @EnabledIfSystemProperty(named = "holdfast.simulation.histories", matches = ".+")

@@ -4,6 +4,7 @@ import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.SemaphoreSizeException;
+import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.SlowPolling;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.OwnerId;
@@ -101,13 +102,40 @@ final class InvariantChecker {
         simulation.eventCounts.count(cause == null ? Event.NOTHING_GOT : Event.FAILURE);
         if (cause == null || cause instanceof CancellationException) return;
         if (!Caller.isExpected(cause)) simulation.fail(request + " failed with " + cause);
+        if (request.untimed && Failures.isTransient(cause)) checkRetries(request);
         boolean tooLarge = cause instanceof SemaphoreSizeException && simulation.isResized();
         if (simulation.faults.calm() && !tooLarge)
             simulation.fail(request + " failed although nothing went wrong: " + cause);
     }
 
+    /** By default a call is retried for 10 s, unless its server has been down for long. */
+    private void checkRetries(SimulatedRequest request) {
+        if (!simulation.features.defaultRetries()
+                || simulation.time.elapsedNanos() - request.asked > simulation.millis(9800)) return;
+        simulation.eventCounts.count(Event.FAIL_FAST);
+        if (simulation.features.serverClocks()
+                && request.process.networks.size() == 1
+                && !request.process.network().hadLongOutageSince(request.asked))
+            simulation.fail(request + " fails before its retry timeout, and not in a long outage");
+    }
+
+    void replicasWereLate(SimulatedProcess process, String name) {
+        simulation.eventCounts.count(Event.REPLICAS_LATE);
+        for (SimulatedRequest request : state(name).waiting)
+            if (request.process == process && request.options.durability().isPresent()) request.mayHaveFailed = true;
+    }
+
+    /** A request has failed in an outage that counts as long from this time on. */
+    void mayFailFast(SimulatedProcess process, long since) {
+        if (!simulation.features.defaultRetries()) return;
+        for (NameState state : states.values())
+            for (SimulatedRequest request : state.waiting)
+                if (request.process == process && request.asked >= since) request.mayHaveFailed = true;
+    }
+
     void enters(SimulatedRequest request, Lease lease) {
         for (String name : request.target.names()) checkOrderOfCallers(state(name), request);
+        simulation.durability.enters(request);
         begins(request, lease);
         if (request.target.isSeveral()) entersAll(request);
     }
@@ -145,6 +173,7 @@ final class InvariantChecker {
         if (request.target.isSeveral()) return;
         for (SimulatedRequest earlier : state.waiting) {
             if (earlier.number < request.number
+                    && !earlier.mayHaveFailed
                     && earlier.process == request.process
                     && earlier.target.kind() == request.target.kind()
                     && !earlier.target.isSeveral()) simulation.fail(request + " overtakes " + earlier);
@@ -185,7 +214,7 @@ final class InvariantChecker {
                 && !request.givenUpTurning
                 && simulation.faults.suspensions() == 0)
             simulation.fail(request + " is told that it released what it did not hold");
-        if (outcome == ReleaseOutcome.LOST && simulation.faults.keepsLeases())
+        if (outcome == ReleaseOutcome.LOST && simulation.faults.keepsLeases() && !simulation.features.revocations())
             simulation.fail(request + " is told that the store forgot it, which it never does");
         // If commands overtake each other, the answer to a late message may cross a release and hide its success. And
         // nobody can say whether a hold that is being converted ended by the conversion or by itself.
@@ -364,6 +393,7 @@ final class InvariantChecker {
         }
         if (!fencingOnly() && state.conflict(believers))
             simulation.fail(believers + " all believe that they hold " + state.name);
+        for (SimulatedRequest request : believers) simulation.revocations.check(request, state.name);
         simulation.plainLock.check(state);
         if (believers.size() > 1) simulation.eventCounts.count(Event.HELD_TOGETHER);
         if (state.holdsAllPermits()) simulation.eventCounts.count(Event.ALL_PERMITS);

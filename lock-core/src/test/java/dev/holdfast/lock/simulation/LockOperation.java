@@ -7,6 +7,7 @@ import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.MultiLock;
+import dev.holdfast.lock.PlainLock;
 import dev.holdfast.lock.spi.Kind;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +46,12 @@ final class LockOperation {
 
     static LockOperation to(DistributedLock lock) {
         return to(lock, RequestTarget.one(Kind.LOCK, lock.name()), null);
+    }
+
+    static LockOperation to(PlainLock lock) {
+        RequestTarget target = RequestTarget.one(Kind.LOCK, lock.key());
+        return new LockOperation(
+                target, lock.options(), lock::acquireAsync, lock::tryAcquireAsync, lock::tryAcquireAsync, null);
     }
 
     static LockOperation to(MultiLock locks) {

@@ -25,6 +25,7 @@ final class PlainLockRule {
 
     private final Simulation simulation;
     private final Map<SimulatedProcess, Deque<Outage>> outages = new HashMap<>();
+    private final Map<SimulatedProcess, Deque<Long>> lostCommands = new HashMap<>();
     private final Map<Waiter, Integer> unusedGrants = new HashMap<>();
 
     PlainLockRule(Simulation simulation) {
@@ -42,6 +43,20 @@ final class PlainLockRule {
     /** A lost command costs a watchdog the time until its retry. */
     void commandLost(SimulatedProcess process) {
         outage(process, simulation.longestLease() / 1e6 / 10);
+        if (!process.memberTimeout.isZero())
+            lostCommands.computeIfAbsent(process, absent -> new ArrayDeque<>()).add(simulation.time.elapsedNanos());
+    }
+
+    /**
+     * A request to a quorum may wait a member timeout for each lost command, and then succeed. That is part of its round trip, which
+     * comes off the lease.
+     */
+    private boolean hadSlowRoundTrip(SimulatedRequest hold) {
+        long lease = hold.options.duration().toNanos();
+        long lost = lostCommands.getOrDefault(hold.process, new ArrayDeque<>()).stream()
+                .filter(at -> hold.entered - at < lease)
+                .count();
+        return lost * hold.process.memberTimeout.toNanos() > lease / 3;
     }
 
     private long outageWithin(SimulatedProcess process, long nanos) {
@@ -68,8 +83,9 @@ final class PlainLockRule {
     void enters(SimulatedRequest hold) {
         hold.entered = simulation.time.elapsedNanos();
         Duration remaining = hold.lease.remaining();
-        if (!isExcused(hold) && remaining.compareTo(hold.options.duration().dividedBy(2)) < 0)
-            simulation.fail(hold + " enters with " + remaining + " of a lease of " + hold.options.duration());
+        if (isExcused(hold) || remaining.compareTo(hold.options.duration().dividedBy(2)) >= 0) return;
+        if (hadSlowRoundTrip(hold)) hold.excused = true;
+        else simulation.fail(hold + " enters with " + remaining + " of a lease of " + hold.options.duration());
     }
 
     /** The server has granted the name to a waiter, who has to confirm that. */

@@ -18,16 +18,20 @@ enum Scenario {
     QUORUM,
 
     /** Locks that their clients retain between two callers. */
-    RETENTION;
+    RETENTION,
+
+    /** Plain {@code SET NX PX} locks. */
+    PLAIN;
 
     static Scenario of(long seed) {
-        return switch (Math.floorMod(seed, 7)) {
+        return switch (Math.floorMod(seed, 8)) {
             case 1 -> SEMAPHORE;
             case 2 -> READ_WRITE;
             case 3 -> QUORUM;
             case 4 -> SEVERAL;
             case 5 -> ELECTION;
             case 6 -> RETENTION;
+            case 7 -> PLAIN;
             default -> LOCK;
         };
     }
@@ -40,7 +44,7 @@ enum Scenario {
     /** The mode of a holder that excludes everybody else. */
     Mode alone(int size) {
         return switch (this) {
-            case LOCK, SEVERAL, ELECTION, QUORUM, RETENTION -> Mode.LOCK;
+            case LOCK, SEVERAL, ELECTION, QUORUM, RETENTION, PLAIN -> Mode.LOCK;
             case SEMAPHORE -> Mode.permits(size, size);
             case READ_WRITE -> Mode.WRITE;
         };

@@ -24,6 +24,12 @@ final class SimulatedRequest {
     CompletableFuture<LossCause> lost;
     boolean released;
 
+    /** Whether the call has no timeout of its own. */
+    boolean untimed;
+
+    /** Whether it may have left the queue unseen: a call fails only after the undo if replicas are late, or a backoff if it fails fast. */
+    boolean mayHaveFailed;
+
     /** When the call returned. */
     long entered;
 
