@@ -59,7 +59,7 @@ final class RedisUris {
     }
 
     /**
-     * Returns a copy with another timeout, which Lettuce applies to the handshake of each reconnect. A URI of Sentinels is returned as
+     * Returns a copy with another timeout, which Lettuce applies to handshakes. A URI of Sentinels is returned as
      * it is: a copy would lack them, and {@link LettuceConnector} sets the timeout for each server.
      */
     static RedisURI withHandshakeTimeout(RedisURI uri, Duration timeout) {
