@@ -170,4 +170,33 @@ class RedisLongOutageTest {
         assertCallsRideOutABlip(healthy, other);
         assertCallsFailFast("order");
     }
+
+    @Test
+    void readsDoNotEndTheOutageOfAServerThatRefusesWrites() {
+        RedisServer server = RedisServer.start();
+        servers = server;
+        connect(library -> library.open(server.uri()));
+        assertOnlyAWriteEndsTheOutage(server);
+    }
+
+    @Test
+    void readsDoNotEndTheOutageOfAShardThatRefusesWrites() {
+        ClusterServers cluster = ClusterServers.start(3, 0);
+        servers = cluster;
+        connect(library -> library.openCluster(cluster.uri()));
+        assertOnlyAWriteEndsTheOutage(cluster.primaryOf("order"));
+    }
+
+    private void assertOnlyAWriteEndsTheOutage(RedisServer server) {
+        server.config("min-replicas-to-write", "1");
+        failLocksForARetryTimeout("order", () -> {});
+        for (Client client : clients) {
+            assertThat(client.counters.counter("order").get()).isZero();
+            assertThatThrownBy(client.counters.counter("order")::increment).hasMessageContaining(Failures.NOT_RETRIED);
+        }
+        server.config("min-replicas-to-write", "0");
+        for (Client client : clients)
+            assertThat(client.counters.counter("order").increment()).isPositive();
+        assertCallsRideOutABlip(server, "order");
+    }
 }
