@@ -2,6 +2,7 @@ package dev.holdfast.counter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.lock.testing.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -216,5 +217,44 @@ class BufferedCounterTest {
         assertThat(client.inUse()).isZero();
         time.advance(Duration.ofMinutes(10));
         assertThat(time.pending()).as("no interval begins any more").isZero();
+    }
+
+    private void loseAFlush() {
+        buffer.add(1);
+        buffer.flushAsync();
+        answerAll();
+        buffer.add(5);
+        buffer.flushAsync();
+        while (store.waiting() > 0) {
+            store.loseRequest();
+            time.advance(Duration.ofMillis(400));
+        }
+    }
+
+    @Test
+    void lostFlushesAreLoggedOnceAMinute() {
+        try (Logs logs = Logs.of(BufferedCounter.class.getName())) {
+            loseAFlush();
+            loseAFlush();
+            assertThat(buffer.unaccounted()).isEqualTo(10);
+            assertThat(logs.warnings()).singleElement().asString().contains("\"c\"", "unaccounted()", "patience");
+            time.advance(Duration.ofMinutes(1));
+            loseAFlush();
+            assertThat(logs.warnings()).hasSize(2);
+        }
+    }
+
+    @Test
+    void aFlushThatSucceedsLaterIsNotLogged() {
+        try (Logs logs = Logs.of(BufferedCounter.class.getName())) {
+            buffer.add(5);
+            buffer.flushAsync();
+            store.answer();
+            store.turnAway(false);
+            buffer.flushAsync();
+            answerAll();
+            assertThat(store.value("c")).isEqualTo(5);
+            assertThat(logs.warnings()).isEmpty();
+        }
     }
 }

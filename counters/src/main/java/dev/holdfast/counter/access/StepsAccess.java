@@ -41,4 +41,7 @@ public abstract class StepsAccess {
     /** As {@link Steps#repeatable} or {@link Steps#atMostOnce}, with this limit. */
     public abstract <T> CompletionStage<T> submit(
             Steps steps, String what, boolean repeatable, RetryLimit limit, Supplier<CompletionStage<T>> step);
+
+    /** Returns whether a feature may log its warning now: once a minute for each client, however many names it has. */
+    public abstract boolean mayWarn(Steps steps, Class<?> feature);
 }

@@ -9,14 +9,17 @@ public final class WarningThrottle {
 
     private static final long INTERVAL = Duration.ofMinutes(1).toNanos();
 
-    private final AtomicReference<@Nullable Long> lastWarning = new AtomicReference<>();
+    private record Warning(long nanos) {}
+
+    private final AtomicReference<@Nullable Warning> lastWarning = new AtomicReference<>();
 
     /** Creates a throttle that allows the first warning at any time. */
     public WarningThrottle() {}
 
     /** Returns whether the caller may warn at this monotonic time. If so, the next interval begins. */
     public boolean tryAcquire(long nanos) {
-        Long last = lastWarning.get();
-        return (last == null || nanos - last >= INTERVAL) && lastWarning.compareAndSet(last, nanos);
+        Warning last = lastWarning.get();
+        return (last == null || nanos - last.nanos() >= INTERVAL)
+                && lastWarning.compareAndSet(last, new Warning(nanos));
     }
 }

@@ -13,6 +13,7 @@ import dev.holdfast.lock.memory.InMemoryLeaseStore;
 import dev.holdfast.lock.testing.FaultyStore;
 import dev.holdfast.lock.testing.FaultyStore.Fault;
 import dev.holdfast.lock.testing.FaultyStore.Verb;
+import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.lock.testing.Trampoline;
 import dev.holdfast.lock.testing.VirtualTime;
 import java.lang.reflect.Proxy;
@@ -248,5 +249,41 @@ class CampaignTest {
         assertThat(errors).hasNegativeValue();
         assertThat(lease.isHeld()).isTrue();
         assertThat(election.isLeader()).isTrue();
+    }
+
+    @Test
+    void aTaskThatWaitsInAFullExecutorIsLoggedOnce() {
+        List<Runnable> queued = new ArrayList<>();
+        try (Logs logs = Logs.of(LeaderElection.class.getName())) {
+            LeaderElection election = election(locks, "a").build();
+            election.runWhileLeader(queued::add, leadership -> {});
+            time.advance(Duration.ofSeconds(9));
+            assertThat(logs.warnings()).isEmpty();
+            time.advance(Duration.ofHours(1));
+            assertThat(logs.warnings()).singleElement().asString().contains("'campaign'", "a thread for each election");
+            assertThat(election.isLeader()).isTrue();
+        }
+    }
+
+    @Test
+    void aLongTaskAndItsStandbyAreNotLogged() {
+        List<Runnable> queued = new ArrayList<>();
+        try (Logs logs = Logs.of(LeaderElection.class.getName())) {
+            election(locks, "a").build().runWhileLeader(queued::add, leadership -> time.advance(Duration.ofMinutes(1)));
+            election(locks, "b").build().runWhileLeader(queued::add, leadership -> {});
+            time.advance(Duration.ofSeconds(5));
+            queued.get(0).run();
+            assertThat(logs.warnings()).isEmpty();
+        }
+    }
+
+    @Test
+    void aLeaderWithoutATaskIsNotLogged() {
+        try (Logs logs = Logs.of(LeaderElection.class.getName())) {
+            election(locks, "a").build().campaign();
+            time.advance(Duration.ofMinutes(1));
+            assertThat(reported).containsExactly("a elected");
+            assertThat(logs.warnings()).isEmpty();
+        }
     }
 }
