@@ -15,7 +15,11 @@ final class Selection {
     @Mixin
     private KindOption kind = new KindOption();
 
-    @Option(names = "--older", paramLabel = "TIME", description = "Only locks held at least this long, such as 5m.")
+    @Option(
+            names = "--older",
+            paramLabel = "TIME",
+            description =
+                    "Only locks held at least this long, such as 5m. Omits semaphores and read locks, whose hold time Redis does not record.")
     private Duration older = Duration.ZERO;
 
     Listing.Query query() {

@@ -76,6 +76,21 @@ class DoctorTest {
         });
     }
 
+    @Test
+    void aSentinelsPortIsNamedFirstWithAUriThatWorks() {
+        try (RedisServer primary = RedisServer.start("--appendonly", "yes");
+                RedisServer sentinel = RedisServer.startSentinel()) {
+            assertFinds("role", "is a Sentinel", sentinel.uri());
+            sentinel.command("SENTINEL", "MONITOR", "shop", primary.host(), "" + primary.port(), "1");
+            String uri = "redis-sentinel://" + sentinel.host() + ":" + sentinel.port() + "/0#shop";
+            assertThat(Output.of("doctor", "--redis", sentinel.uri()).text().lines())
+                    .satisfiesExactly(
+                            problem -> assertThat(problem).startsWith("PROBLEM").contains("is a Sentinel"),
+                            fix -> assertThat(fix).endsWith(uri));
+            assertThat(problems(uri)).isEmpty();
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", "shop"})
     void showsWhenARestartedQuorumMemberCountsAgain(String namespace) {

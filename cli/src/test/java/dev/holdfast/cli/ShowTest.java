@@ -78,6 +78,19 @@ class ShowTest {
     }
 
     @Test
+    void olderOmitsSemaphoresAndReadLocksAsItsHelpSays() throws InterruptedException {
+        try (PermitLease permit = locks.semaphore("gateway", 8).acquire();
+                LockLease reader = locks.readWriteLock("prices").readLock().acquire();
+                LockLease writer = locks.readWriteLock("stock").writeLock().acquire();
+                LockLease lock = locks.lock("invoice:42").acquire()) {
+            await().untilAsserted(() ->
+                    assertThat(names(listed("--older", "1ms"))).containsExactlyInAnyOrder(writer.name(), lock.name()));
+            assertThat(names(listed())).contains(permit.name(), reader.name());
+        }
+        assertThat(holdfast("ls", "--help").text()).containsIgnoringWhitespaces("Omits semaphores and read locks");
+    }
+
+    @Test
     void listsWhoHoldsWhatAndWhere() throws InterruptedException {
         try (LockLease invoice = locks.lock("invoice:42").acquire();
                 PermitLease gateway = locks.semaphore("gateway", 8).acquire()) {
