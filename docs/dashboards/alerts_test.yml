@@ -228,3 +228,84 @@ tests:
         exp_samples:
           - labels: '{alertname="HoldfastStreamStands", group="orders"}'
             value: 1
+
+  - name: a job hangs, and a run is skipped every minute
+    interval: 1m
+    input_series:
+      - series: 'holdfast_lock_held_longest_seconds{job="shop", instance="a", kind="lock", group="export"}'
+        values: '0+60x20'
+      - series: 'holdfast_lock_acquire_seconds_count{job="shop", instance="b", kind="lock", group="export", outcome="timeout"}'
+        values: '0+1x20'
+    promql_expr_test:
+      - expr: group by (alertname) (count_over_time(ALERTS{alertstate="firing"}[2h]))
+        eval_time: 7m
+      - expr: group by (alertname) (count_over_time(ALERTS{alertstate="firing"}[2h]))
+        eval_time: 9m
+        exp_samples:
+          - labels: '{alertname="HoldfastLongHoldRefusesCallers"}'
+            value: 1
+
+  - name: an hourly job hangs
+    interval: 1m
+    input_series:
+      - series: 'holdfast_lock_held_longest_seconds{job="shop", instance="a", kind="lock", group="export"}'
+        values: '0+60x65'
+      - series: 'holdfast_lock_acquire_seconds_count{job="shop", instance="b", kind="lock", group="export", outcome="timeout"}'
+        values: '0 1x58 2x5'
+    promql_expr_test:
+      - expr: group by (alertname) (count_over_time(ALERTS{alertstate="firing"}[2h]))
+        eval_time: 59m
+      - expr: group by (alertname) (count_over_time(ALERTS{alertstate="firing"}[2h]))
+        eval_time: 62m
+        exp_samples:
+          - labels: '{alertname="HoldfastLongHoldRefusesCallers"}'
+            value: 1
+
+  - name: a reader hangs, and writers time out
+    interval: 1m
+    input_series:
+      - series: 'holdfast_lock_held_longest_seconds{job="shop", instance="a", kind="read", group="export"}'
+        values: '0+60x20'
+      - series: 'holdfast_lock_acquire_seconds_count{job="shop", instance="b", kind="write", group="export", outcome="timeout"}'
+        values: '0+1x20'
+    promql_expr_test:
+      - expr: group by (alertname) (count_over_time(ALERTS{alertstate="firing"}[2h]))
+        eval_time: 9m
+        exp_samples:
+          - labels: '{alertname="HoldfastLongHoldRefusesCallers"}'
+            value: 1
+
+  - name: a nightly job is refused only at its start
+    interval: 1m
+    input_series:
+      - series: 'holdfast_lock_held_longest_seconds{job="shop", instance="a", kind="lock", group="export"}'
+        values: '0+60x20'
+      - series: 'holdfast_lock_acquire_seconds_count{job="shop", instance="b", kind="lock", group="export", outcome="timeout"}'
+        values: '0 1 2 3x17'
+    promql_expr_test:
+      - expr: group by (alertname) (count_over_time(ALERTS{alertstate="firing"}[2h]))
+        eval_time: 20m
+
+  - name: callers are refused in another group
+    interval: 1m
+    input_series:
+      - series: 'holdfast_lock_held_longest_seconds{job="shop", instance="a", kind="lock", group="export"}'
+        values: '0+60x20'
+      - series: 'holdfast_lock_acquire_seconds_count{job="shop", instance="b", kind="lock", group="orders", outcome="timeout"}'
+        values: '0+1x20'
+    promql_expr_test:
+      - expr: group by (alertname) (count_over_time(ALERTS{alertstate="firing"}[2h]))
+        eval_time: 20m
+
+  - name: callers are refused in the group of an election
+    interval: 1m
+    input_series:
+      - series: 'holdfast_lock_held_longest_seconds{job="shop", instance="a", kind="lock", group="export"}'
+        values: '0+60x20'
+      - series: 'holdfast_lock_acquire_seconds_count{job="shop", instance="b", kind="lock", group="export", outcome="timeout"}'
+        values: '0+1x20'
+      - series: 'holdfast_election_leading{job="shop", instance="a", group="export"}'
+        values: '1x20'
+    promql_expr_test:
+      - expr: group by (alertname) (count_over_time(ALERTS{alertstate="firing"}[2h]))
+        eval_time: 20m

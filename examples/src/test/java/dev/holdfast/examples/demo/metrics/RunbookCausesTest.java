@@ -18,6 +18,7 @@ import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.election.LeaderElection;
 import dev.holdfast.lock.fence.InMemoryFenceGate;
 import dev.holdfast.lock.fence.StaleTokenException;
+import dev.holdfast.lock.schedule.RunOnce;
 import dev.holdfast.redis.resilience4j.CircuitBreakingTransport;
 import dev.holdfast.rig.ChildJvm;
 import dev.holdfast.rig.DelayProxy;
@@ -63,6 +64,7 @@ final class RunbookCausesTest {
     private static final String RENEWAL_FAILING = "alertname='HoldfastRenewalFailing'";
     private static final String RENEWAL_LATE = "alertname='HoldfastRenewalLate'";
     private static final String STUCK = "alertname='HoldfastStuckHolder'";
+    private static final String SKIPPING = "alertname='HoldfastLongHoldRefusesCallers'";
     private static final String HANGING = "alertname='HoldfastStuckWaiter'";
     private static final String LONG_WAITS = "alertname='HoldfastWaitsTooLong'";
     private static final String ABANDONED = "alertname='HoldfastLeaseAbandoned'";
@@ -123,6 +125,8 @@ final class RunbookCausesTest {
                 cause("two locks for one resource", RunbookCausesTest::twoLocks, STALE_WRITE),
                 cause("a long script", RunbookCausesTest::longScript, RENEWAL_FAILING),
                 cause("a holder is stuck", RunbookCausesTest::stuck, STUCK),
+                cause("a job hangs, and later runs are skipped", RunbookCausesTest::hungJob, SKIPPING),
+                cause("runs are skipped during a finished job's minimum hold", RunbookCausesTest::finishedJob),
                 cause("another program's key has no TTL", RunbookCausesTest::foreignKey, HANGING),
                 cause("a healthy election without its meters", RunbookCausesTest::standingBy),
                 cause("long holds", contended(2, 1200), LONG_WAITS),
@@ -198,7 +202,13 @@ final class RunbookCausesTest {
         holdfast.counter("views").increment();
         until(() -> in.scrape().max("holdfast_lock_renewal_lag_seconds_count") > 0);
         lease.close();
+        awaitNoHolds(in);
         return in.lasting();
+    }
+
+    /** Gauges are cached briefly, and a recording would extend a hold that they still show. */
+    private static void awaitNoHolds(Incident in) {
+        until(() -> in.scrape().max("holdfast_lock_held") == 0);
     }
 
     private static Script failing(String command) {
@@ -413,6 +423,39 @@ final class RunbookCausesTest {
         in.once("holdfast_lock_waiting{");
         assertThat(waiter).isNotDone();
         return in.lasting();
+    }
+
+    private static RunOnce job(Incident in) throws InterruptedException {
+        Holdfast holdfast = in.connect(in.redis.uri(), client -> client.commandTimeout(Duration.ofMinutes(1)));
+        return RunOnce.builder(holdfast.lock(NAME))
+                .minimumHold(Duration.ofHours(1))
+                .build();
+    }
+
+    private static Recording skippedRun(Incident in, RunOnce job) {
+        job.asRunnable(() -> {
+                    throw new AssertionError("the run was not skipped");
+                })
+                .run();
+        return in.lasting();
+    }
+
+    private static Recording hungJob(Incident in) throws Exception {
+        RunOnce other = job(in);
+        AtomicReference<Recording> recording = new AtomicReference<>();
+        job(in).asRunnable(() -> {
+                    in.once("holdfast_lock_held_longest_seconds{");
+                    recording.set(skippedRun(in, other));
+                })
+                .run();
+        return recording.get();
+    }
+
+    private static Recording finishedJob(Incident in) throws Exception {
+        RunOnce job = job(in);
+        job.asRunnable(() -> in.once("holdfast_lock_held_longest_seconds{")).run();
+        awaitNoHolds(in);
+        return skippedRun(in, job);
     }
 
     private static Recording foreignKey(Incident in) throws Exception {

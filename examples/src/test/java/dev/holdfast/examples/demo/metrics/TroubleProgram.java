@@ -46,7 +46,7 @@ final class TroubleProgram {
     private static final long PACE = 100;
     private static final int HELD = 10;
 
-    private final ScheduledExecutorService steps = Executors.newScheduledThreadPool(24 + HELD);
+    private final ScheduledExecutorService steps = Executors.newScheduledThreadPool(25 + HELD);
     private final ExecutorService waiters = Executors.newCachedThreadPool();
     private final CountDownLatch never = new CountDownLatch(1);
     private final LeaseOptions options = LeaseOptions.defaults().withDuration(LEASE);
@@ -110,6 +110,7 @@ final class TroubleProgram {
         });
         again(() -> hold("stuck:1"));
         again(() -> hold("stuck:1"));
+        again(() -> holdfast.lock("stuck:1", options).tryAcquire().ifPresent(LockLease::close));
         again(() -> holdfast.inspector().requestRelease(Kind.LOCK, "slow:1", "the test"));
     }
 
