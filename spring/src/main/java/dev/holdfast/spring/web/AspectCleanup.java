@@ -1,0 +1,74 @@
+package dev.holdfast.spring.web;
+
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Method;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.aopalliance.aop.Advice;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.aspectj.AspectJAfterAdvice;
+import org.springframework.aop.aspectj.AspectJPrecedenceInformation;
+
+/**
+ * Treats {@code @After} as a {@code finally} block during one replay: it runs only in an aspect whose before or around advice ran.
+ * That is decided on the way out, because pointcuts may depend on arguments, and in XML the after advice may enclose the rest.
+ */
+final class AspectCleanup {
+
+    private final Set<String> enteredAspects = ConcurrentHashMap.newKeySet();
+
+    static boolean isCleanup(Advice advice) {
+        // The interface first, because the class needs AspectJ, which is optional.
+        return advice instanceof AspectJPrecedenceInformation && advice instanceof AspectJAfterAdvice;
+    }
+
+    /** Wraps the interceptor that runs the advice. The result has no other role, such as after-returning advice. */
+    MethodInterceptor wrap(Advice advice, MethodInterceptor interceptor) {
+        if (isCleanup(advice)) return ifEntered(((AspectJPrecedenceInformation) advice).getAspectName(), interceptor);
+        return invocation -> {
+            if (advice instanceof AspectJPrecedenceInformation aspect) enteredAspects.add(aspect.getAspectName());
+            return interceptor.invoke(invocation);
+        };
+    }
+
+    private MethodInterceptor ifEntered(String aspect, MethodInterceptor after) {
+        return invocation -> {
+            try {
+                return invocation.proceed();
+            } finally {
+                if (enteredAspects.contains(aspect)) after.invoke(new Completed(invocation));
+            }
+        };
+    }
+
+    /** An invocation that has already proceeded. */
+    private record Completed(MethodInvocation invocation) implements MethodInvocation {
+
+        @Override
+        public @Nullable Object proceed() {
+            return null;
+        }
+
+        @Override
+        public Method getMethod() {
+            return invocation.getMethod();
+        }
+
+        @Override
+        public @Nullable Object[] getArguments() {
+            return invocation.getArguments();
+        }
+
+        @Override
+        public @Nullable Object getThis() {
+            return invocation.getThis();
+        }
+
+        @Override
+        public AccessibleObject getStaticPart() {
+            return invocation.getStaticPart();
+        }
+    }
+}
