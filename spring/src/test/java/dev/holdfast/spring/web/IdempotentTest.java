@@ -523,6 +523,17 @@ class IdempotentTest {
     }
 
     @Test
+    void anEntityAsPrincipalIsReportedOnce() throws Exception {
+        try (Logs logs = Logs.of("dev.holdfast.spring")) {
+            HttpResponse<String> first = post("/pay", "", EntityLogin.HEADER, "token");
+            assertReplays(post("/pay", "", EntityLogin.HEADER, "token"), first);
+            assertThat(logs.warnings())
+                    .filteredOn(line -> line.contains(EntityLogin.Customer.class.getName()))
+                    .hasSize(1);
+        }
+    }
+
+    @Test
     void eachScopeHasKeysOfItsOwn() throws Exception {
         for (int i = 0; i < 2; i++) {
             assertThat(post("/tenant", "", "X-Tenant", "one").body()).isEqualTo("run 1");

@@ -105,7 +105,7 @@ import reactor.core.publisher.Mono;
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 @EnableTransactionManagement
-@Import(Intrusive.class)
+@Import({Intrusive.class, EntityLogin.class})
 class Shop {
 
     static final Map<String, Integer> RUNS = new ConcurrentHashMap<>();
