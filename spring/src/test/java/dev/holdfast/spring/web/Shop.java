@@ -1059,6 +1059,8 @@ class Shop {
                 var headers = exchange.getRequest().getHeaders();
                 if (headers.getFirst("X-Stranger") != null) {
                     exchange.getResponse().setRawStatusCode(401);
+                    // Reactor Netty 1.2 may stop reading after a synchronous response (reactor/reactor-netty#4361).
+                    exchange.getResponse().getHeaders().set("Connection", "close");
                     return Mono.empty();
                 }
                 Mono<?> csrf = headers.getFirst("X-Parse-Form") == null ? Mono.empty() : exchange.getFormData();
