@@ -31,12 +31,20 @@ final class StoreLeases {
     void add(StoreLease storeLease) {
         if (all.isEmpty()) {
             all = Map.of(storeLease.owner, storeLease);
+            first = null;
         } else {
-            if (all.size() == 1) all = new LinkedHashMap<>(all);
+            if (all.size() == 1) {
+                all.values().forEach(this::lowerBound);
+                all = new LinkedHashMap<>(all);
+            }
             all.put(storeLease.owner, storeLease);
+            lowerBound(storeLease);
         }
         latest = storeLease;
         permits += storeLease.owner.mode().weight();
+    }
+
+    private void lowerBound(StoreLease storeLease) {
         Deadline deadline = storeLease.deadline();
         if (first == null || first.isAfter(deadline)) first = deadline;
     }

@@ -6,7 +6,7 @@
  * <ol>
  *   <li>{@code NamedLock}: the lock that the application has
  *   <li>{@code AcquireRequest}: one caller's request, and how the caller waits for it
- *   <li>{@code LockClient}: the names in use, and what they share
+ *   <li>{@code LockClient}: the names in use, and {@code Services}, which they share
  *   <li>{@code LocalResource}: one name, with all that this process requests and holds of it
  *   <li>{@code AcquireAttempt}: what the store was asked and has answered
  *   <li>{@code StoreLease}: what the store has granted, and its renewal

@@ -11,7 +11,7 @@ public final class Claims {
 
     /** Gives the waiters of this client at least so long to confirm a grant. */
     public static Locks atLeast(Duration claim, Locks locks) {
-        EngineAccess.client(locks).claims.shortest = claim;
+        EngineAccess.client(locks).services.owners.claims.shortest = claim;
         return locks;
     }
 }

@@ -14,7 +14,7 @@ public final class Leftovers {
             List<Hold> holds = resource.callUnderMutex(actions -> resource.storeLeases().stream()
                     .flatMap(lease -> lease.holds().stream())
                     .toList());
-            resource.close();
+            resource.close(EngineAccess.client(locks).shutdown);
             for (Hold hold : holds) {
                 var unused = hold.release();
             }
