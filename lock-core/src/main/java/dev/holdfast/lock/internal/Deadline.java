@@ -53,6 +53,11 @@ public record Deadline(long nanos, long lead, long slack) {
         return Duration.ofNanos(certain(lease.toNanos()));
     }
 
+    /** {@return the lease of which so many nanoseconds are certain} */
+    public static long leaseFor(long certain) {
+        return certain + FIXED_MARGIN + (certain + FIXED_MARGIN) / 99;
+    }
+
     /** As {@link #certain(Duration)}, in nanoseconds. */
     public static long certain(long lease) {
         return lease - lease / 100 - FIXED_MARGIN;

@@ -90,7 +90,7 @@ public final class RedisGuard {
      * @return a stage that completes with what {@code run} returns
      */
     public CompletionStage<List<List<String>>> runAsync(LockLease lease, List<RedisCommand> commands) {
-        return send(lease, GuardedCommands.batch(commands));
+        return send(lease, GuardedCommands.batch(commands), true);
     }
 
     /**
@@ -122,10 +122,10 @@ public final class RedisGuard {
      */
     public CompletionStage<List<String>> runAsync(
             LockLease lease, Script script, List<String> keys, List<String> args) {
-        return send(lease, GuardedCommands.script(script, keys, args));
+        return send(lease, GuardedCommands.script(script, keys, args), true);
     }
 
-    private <T> CompletionStage<T> send(LockLease lease, GuardedCommands<T> commands) {
+    private <T> CompletionStage<T> send(LockLease lease, GuardedCommands<T> commands, boolean mayReclaim) {
         String name = Check.notNull("lease", lease).name();
         long token = lease.fencingToken();
         if (!lease.isHeld()) return CompletableFuture.failedFuture(new StaleTokenException(name, token, token));
@@ -138,8 +138,12 @@ public final class RedisGuard {
                 .thenCompose(answer -> {
                     if (!answer.get(0).equals("0")) return CompletableFuture.completedFuture(commands.read(answer));
                     // Nothing was executed, and a new owner id may have overtaken the request.
-                    if (!proof.equals(proof(lease, grant))) return send(lease, commands);
-                    throw stale(name, token, grant, Long.parseLong(answer.get(1)));
+                    if (!proof.equals(proof(lease, grant))) return send(lease, commands, mayReclaim);
+                    StaleTokenException stale = stale(name, token, grant, Long.parseLong(answer.get(1)));
+                    if (!mayReclaim || !(lease instanceof EngineLease own)) throw stale;
+                    return own.reclaim()
+                            .thenCompose(held ->
+                                    held ? send(lease, commands, false) : CompletableFuture.failedFuture(stale));
                 });
     }
 

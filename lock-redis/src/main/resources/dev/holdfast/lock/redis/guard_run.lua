@@ -15,7 +15,7 @@
 -- Why "somebody holds, and the last grant is mine" means "I hold", without the owner's id, which is a secret. Every script
 -- that sets the lock key to an id that did not hold before (lock_acquire, lock_all, lock_each, lock_yield, and lock_grant
 -- for all of them and for lock_revoke) mints a number first, which the fence key keeps and which is larger than any before;
--- nothing else writes the fence, but for lock_raise, which gives the holder a larger number. So as long as the fence has
+-- nothing else writes the fence, but for lock_raise and lock_reclaim, which write a number of the holder. So as long as the fence has
 -- the number, no id came after the one that was given it, and the lock key, if it is there, has that id. Two cases to
 -- look at twice. A holder that repeats its acquire while the fence key is lost gets a new number: refused under
 -- the old one, never wrongly let in. A lock that was released but is kept for its minimum hold still has its last holder's
