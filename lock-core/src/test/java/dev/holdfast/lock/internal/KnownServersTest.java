@@ -71,6 +71,16 @@ class KnownServersTest {
         assertThat(servers.isEnabled()).isFalse();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5})
+    void aNodeThatHasJoinedTheClusterStartsAWaitOnlyIfItMayJustHaveRestarted(int uptime) {
+        find("a");
+        servers.surveyed();
+        servers.found(new Identity("b", "b", "node", false, Duration.ofSeconds(uptime)), true, servers.snapshot());
+        assertThat(waitAt("b")).isEqualTo(PERIOD.minusSeconds(uptime));
+        assertThat(servers.epoch()).isZero();
+    }
+
     private void find(String id) {
         servers.found(identity(id), true, servers.snapshot());
     }

@@ -67,13 +67,26 @@ class ClusterGraceTest extends GraceFixture {
     @Test
     void aSlotMigrationStartsNoWaitAndRevivesNoDeletedKey() throws Exception {
         Locks locks = client(ClientLibrary.chosen());
-        for (RedisServer target : List.of(cluster.primaryOf(Keys.of(nameElsewhere(), "lock")), cluster.add())) {
+        RedisServer added = cluster.add();
+        for (RedisServer target : List.of(cluster.primaryOf(Keys.of(nameElsewhere(), "lock")), added)) {
             LockLease lease = locks.lock(NAME, LONG).acquire();
             cluster.moveSlot(cluster.slotOf(KEY), target);
             target.command("DEL", KEY);
             assertThatThrownBy(lease::renew).isInstanceOf(LeaseLostException.class);
+            // Its uptime is shorter than the period.
+            if (target.equals(added)) endWait();
             locks.lock(NAME).tryAcquire(Duration.ofSeconds(10)).orElseThrow().release();
         }
+    }
+
+    @Test
+    void anIdleClientWaitsAtARestartedNodeThatItHasNeverMet() throws Exception {
+        Locks idle = client(ClientLibrary.chosen());
+        RedisServer added = cluster.add();
+        cluster.moveSlot(cluster.slotOf(KEY), added);
+        cluster.kill(added);
+        cluster.restart(added);
+        assertWaits(idle, NAME);
     }
 
     private Locks client(ClientLibrary library) {
