@@ -77,6 +77,15 @@ class DoctorTest {
     }
 
     @Test
+    void saysWhereAGracePeriodWouldHaveNoEffect() {
+        server.command("ACL", "SETUSER", "no-info", "on", ">secret", "~*", "&*", "+@all", "-info");
+        assertThat(Output.of("doctor", "--redis", server.uri("no-info", "secret"))
+                        .text())
+                .contains("grace period");
+        assertThat(Output.of("doctor", "--redis", server.uri()).text()).doesNotContain("grace period");
+    }
+
+    @Test
     void aSentinelsPortIsNamedFirstWithAUriThatWorks() {
         try (RedisServer primary = RedisServer.start("--appendonly", "yes");
                 RedisServer sentinel = RedisServer.startSentinel()) {

@@ -2,6 +2,8 @@ package dev.holdfast.lock.micrometer;
 
 import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LockListener;
+import dev.holdfast.lock.LockListener.Arrival;
+import dev.holdfast.lock.LockListener.Refusal;
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.Occupancy;
 import dev.holdfast.lock.ReleaseOutcome;
@@ -11,11 +13,13 @@ import dev.holdfast.lock.fence.FenceListener;
 import dev.holdfast.lock.internal.MeterTarget;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Kind;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Micrometer metrics for locks, semaphores and read/write locks. Set it as the {@linkplain
@@ -37,6 +41,10 @@ public final class LockMeters implements LockListener {
     private final MeterTarget target;
     private final List<NameGroups<LockGroup>> groups;
     private final FenceMeters gates;
+
+    /** Registered at the first event, so that applications without a grace period get no meter that lacks the group tag. */
+    private final Supplier<Counter> gracePeriods;
+
     private final NameGroups<LeaderListener> elections;
     private final OccupancySnapshot snapshot;
 
@@ -45,6 +53,7 @@ public final class LockMeters implements LockListener {
         NameTagger tagger = options.cappedTagger();
         FenceMeters guarding = new FenceMeters(registry, options, tagger);
         this.gates = guarding;
+        this.gracePeriods = () -> LockMeter.GRACE_PERIODS.definition().counter(registry, options);
         OccupancySnapshot counting = new OccupancySnapshot(registry.config().clock(), this::group);
         this.snapshot = counting;
         Gauges gauges = new Gauges(registry, options);
@@ -174,6 +183,11 @@ public final class LockMeters implements LockListener {
     @Override
     public void abandoned(Subject subject) {
         group(subject).abandoned.increment();
+    }
+
+    @Override
+    public void gracePeriodEnded(int reclaimed, int lost, int replaced) {
+        gracePeriods.get().increment();
     }
 
     @Override

@@ -426,6 +426,12 @@ class LockMetersTest {
     }
 
     @Test
+    void eachGracePeriodIsCountedOnce() {
+        meters.gracePeriodEnded(12, 0, 1);
+        assertThat(counted(LockMeter.GRACE_PERIODS)).isEqualTo(1);
+    }
+
+    @Test
     void electionsAreMeasured() {
         LeaderElection election = LeaderElection.builder(locks.lock("jobs:night", RENEWED))
                 .time(time)
