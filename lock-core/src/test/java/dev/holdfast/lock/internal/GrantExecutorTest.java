@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
@@ -67,6 +68,43 @@ class GrantExecutorTest {
         threads.remove().run();
         submit(1_000);
         assertThat(workersAddedIn(1_900)).as("the next backlog").isEqualTo(30);
+    }
+
+    @Test
+    void aThousandGrantsASecondWithHalfASecondOfWorkEachCatchUp() {
+        SteadyLoad load = new SteadyLoad();
+        int millis = 0;
+        do {
+            load.grant();
+            time.advance(Duration.ofMillis(1));
+        } while (load.backlog > 0 && ++millis < 15_000);
+        assertThat(load.backlog).isZero();
+    }
+
+    /**
+     * Work in virtual time: a continuation unwinds its worker, which resumes 500 ms later. That would free a fixed worker's permit,
+     * so the added workers carry the whole load.
+     */
+    private final class SteadyLoad {
+
+        private final GrantExecutor grants = new GrantExecutor(0, this::resume, time);
+        private int backlog;
+
+        void grant() {
+            backlog++;
+            grants.execute(() -> {
+                backlog--;
+                throw new CancellationException();
+            });
+        }
+
+        private void resume(Runnable worker) {
+            try {
+                if (backlog > 0) worker.run();
+            } catch (CancellationException working) {
+                time.schedule(Duration.ofMillis(500).toNanos(), () -> resume(worker));
+            }
+        }
     }
 
     @Test
