@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /** Asks every server that accepts writes, by a script that needs no rights on keys. */
 final class HealthCheck {
 
-    private static final Script ECHO = Script.of("health", "return {ARGV[1]}");
+    /** Redis 6.2 runs this even while it refuses writes, and that reply must not end the outage. */
+    private static final Script ECHO = Script.of("health", "return {ARGV[1]}").asReading();
 
     private final Holdfast holdfast;
     private final @Nullable String server;
