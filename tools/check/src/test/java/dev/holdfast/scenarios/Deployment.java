@@ -15,6 +15,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -27,12 +28,16 @@ final class Deployment {
     /** Long enough that a busy machine causes no failover by itself. */
     private static final Duration FAILURE_DETECTION = Duration.ofSeconds(3);
 
+    /** How long a primary acknowledges writes that its successor will lack. */
+    private static final Duration LOST_WINDOW = Duration.ofMillis(500);
+
     /** Injects the fault, calls {@code begun}, and returns when the servers are available again. */
     interface Fault {
         void inject(Runnable begun) throws Exception;
     }
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+    private final Runnable losingWrites;
     private Runnable replacement = () -> {};
 
     /** The clients under test. */
@@ -40,6 +45,11 @@ final class Deployment {
 
     /** Their competitors, which are spared the faults of the subjects' network and process. */
     Application rivals;
+
+    /** An event that {@linkplain Event#losesWrites loses writes} runs the task when the lost window opens. */
+    Deployment(Runnable losingWrites) {
+        this.losingWrites = losingWrites;
+    }
 
     /** Starts everything that the event needs. */
     @SuppressWarnings("FutureReturnValueIgnored") // the resets end with their timer
@@ -56,6 +66,7 @@ final class Deployment {
             }
             case SHORT_RESTART -> restart(Duration.ofMillis(500));
             case RESTART -> restart(Duration.ofSeconds(20));
+            case EMPTY_RESTART -> emptyRestart();
             case LONG_OUTAGE -> restart(Duration.ofSeconds(35));
             case SLOW_LINK -> {
                 Network network = network();
@@ -70,6 +81,7 @@ final class Deployment {
             }
             case SILENT_DROP -> lasting(network()::dropSilently);
             case MOVED_ENDPOINT, RESET_AND_MOVE -> movedEndpoint(event);
+            case HANG_AND_MOVE -> hungEndpoint();
             case SENTINEL_PAUSE, SENTINEL_FAILOVER, SENTINEL_KILL, SENTINEL_HANG -> sentinelFailover(event);
             case CLUSTER_KILL, CLUSTER_HANG -> clusterFailover(event);
             case PASSWORD_CHANGE -> {
@@ -130,7 +142,18 @@ final class Deployment {
     }
 
     private Fault restart(Duration downtime) {
-        LocalRedis server = connected(server("--appendonly", "yes", "--appendfsync", "no"));
+        return restart(connected(server("--appendonly", "yes", "--appendfsync", "no")), downtime);
+    }
+
+    private Fault emptyRestart() {
+        Fault restart = restart(connected(server()), Duration.ofMillis(500));
+        return begun -> {
+            loseWrites();
+            restart.inject(begun);
+        };
+    }
+
+    private Fault restart(LocalRedis server, Duration downtime) {
         return begun -> {
             server.kill();
             begun.run();
@@ -148,7 +171,7 @@ final class Deployment {
         return begun -> {
             ok(replica, "REPLICAOF", "NO", "ONE");
             begun.run();
-            MILLISECONDS.sleep(500);
+            loseWrites();
             if (event == Event.RESET_AND_MOVE) {
                 primary.command("CLIENT", "KILL", "USER", "default");
                 SECONDS.sleep(1);
@@ -160,25 +183,41 @@ final class Deployment {
         };
     }
 
+    /** As after a DNS change: open connections stay with the hung primary, and nothing closes them. */
+    private Fault hungEndpoint() {
+        LocalRedis primary = server();
+        LocalRedis replica = replicaOf(primary);
+        until(() -> replica.command("ROLE").contains("connected"));
+        Network network = own(new Network(primary));
+        connect(new LocalApplication(network.uri()), network.uri());
+        return begun -> {
+            failAheadOfReplicas(primary, List.of(replica), primary::freeze);
+            begun.run();
+            SECONDS.sleep(8);
+            ok(replica, "REPLICAOF", "NO", "ONE");
+            network.moveTo(replica.address());
+        };
+    }
+
     private Fault sentinelFailover(Event event) {
         Sentinels<LocalRedis> group = own(new Sentinels<>("main"));
         group.form(LocalRedis::startProcess, LocalRedis::startSentinel, FAILURE_DETECTION);
         connect(new LocalApplication(group.uri()), group.uri());
         return begun -> {
             LocalRedis primary = group.primary();
+            List<LocalRedis> replicas =
+                    group.servers().stream().filter(each -> each != primary).toList();
             switch (event) {
-                case SENTINEL_HANG -> group.freeze(primary);
+                case SENTINEL_HANG -> failAheadOfReplicas(primary, replicas, () -> group.freeze(primary));
                 case SENTINEL_KILL -> {
-                    primary.kill();
+                    failAheadOfReplicas(primary, replicas, primary::kill);
                     reservePort(primary);
                 }
-                default -> {
-                    if (event == Event.SENTINEL_PAUSE) ok(primary, "CLIENT", "PAUSE", "5000", "WRITE");
-                    ok(group.sentinels().get(0), "SENTINEL", "FAILOVER", "main");
-                    until(() -> group.servers().stream()
-                            .anyMatch(each ->
-                                    each != primary && each.command("ROLE").startsWith("master")));
+                case SENTINEL_PAUSE -> {
+                    ok(primary, "CLIENT", "PAUSE", "5000", "WRITE");
+                    promote(group, replicas);
                 }
+                default -> failAheadOfReplicas(primary, replicas, () -> promote(group, replicas));
             }
             begun.run();
             group.awaitFailoverFrom(primary);
@@ -188,18 +227,23 @@ final class Deployment {
         };
     }
 
+    private static void promote(Sentinels<LocalRedis> group, List<LocalRedis> replicas) {
+        ok(group.sentinels().get(0), "SENTINEL", "FAILOVER", "main");
+        until(() -> replicas.stream().anyMatch(each -> each.command("ROLE").startsWith("master")));
+    }
+
     private Fault clusterFailover(Event event) {
         Cluster<LocalRedis> cluster = own(new Cluster<>(LocalRedis::startProcess));
         cluster.form(3, 0);
         LocalRedis primary = cluster.primaryOf(0);
-        cluster.addReplica(primary);
+        List<LocalRedis> replicas = List.of(cluster.addReplica(primary));
         for (LocalRedis node : cluster.servers())
             ok(node, "CONFIG", "SET", "cluster-node-timeout", Long.toString(FAILURE_DETECTION.toMillis()));
         connect(new LocalApplication(cluster.uri()), cluster.uri());
         return begun -> {
-            if (event == Event.CLUSTER_HANG) cluster.freeze(primary);
+            if (event == Event.CLUSTER_HANG) failAheadOfReplicas(primary, replicas, () -> cluster.freeze(primary));
             else {
-                cluster.kill(primary);
+                failAheadOfReplicas(primary, replicas, () -> cluster.kill(primary));
                 reservePort(primary);
             }
             begun.run();
@@ -207,6 +251,22 @@ final class Deployment {
             cluster.awaitHealthy();
             replacement = () -> replicaOf(cluster.primaryOf(0));
         };
+    }
+
+    /** On loopback a replica hardly lags. So its link is cut before the failure, and a wrong password keeps it from reconnecting. */
+    private void failAheadOfReplicas(LocalRedis primary, List<LocalRedis> replicas, Runnable failure)
+            throws InterruptedException {
+        for (LocalRedis replica : replicas) ok(replica, "CONFIG", "SET", "masterauth", "wrong");
+        primary.command("CLIENT", "KILL", "TYPE", "replica");
+        loseWrites();
+        failure.run();
+        for (LocalRedis replica : replicas)
+            until(() -> replica.command("CONFIG", "SET", "masterauth", "").equals("OK"));
+    }
+
+    private void loseWrites() throws InterruptedException {
+        losingWrites.run();
+        MILLISECONDS.sleep(LOST_WINDOW.toMillis());
     }
 
     private LocalRedis server(String... settings) {

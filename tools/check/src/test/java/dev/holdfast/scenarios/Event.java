@@ -5,12 +5,14 @@ enum Event {
     STALL("Redis stalls for 6 s"),
     SHORT_RESTART("Redis restarts in 0.5 s, with its data"),
     RESTART("Redis restarts in 20 s, with its data"),
+    EMPTY_RESTART("Redis restarts in 0.5 s, empty"),
     LONG_OUTAGE("Redis is down for 35 s, under a thread pool"),
     SLOW_LINK("the round trip rises to 2.5 s"),
     RESETS("connections are closed every second"),
     SILENT_DROP("connections are dropped silently"),
     MOVED_ENDPOINT("the endpoint moves to a promoted replica"),
     RESET_AND_MOVE("the same, just after a reconnect"),
+    HANG_AND_MOVE("the same, after the primary has hung for 8 s"),
     SENTINEL_PAUSE("`CLIENT PAUSE 5000 WRITE`, then `SENTINEL FAILOVER`"),
     SENTINEL_FAILOVER("`SENTINEL FAILOVER` alone"),
     SENTINEL_KILL("Sentinel: the primary is killed"),
@@ -32,7 +34,7 @@ enum Event {
     /** Whether Redis may be unavailable for the default retry timeout of 10 s. A failover is, if its first election fails. */
     boolean mayOutlastRetries() {
         return switch (this) {
-            case RESTART, LONG_OUTAGE, SENTINEL_KILL, SENTINEL_HANG, CLUSTER_KILL, CLUSTER_HANG -> true;
+            case RESTART, LONG_OUTAGE, HANG_AND_MOVE, SENTINEL_KILL, SENTINEL_HANG, CLUSTER_KILL, CLUSTER_HANG -> true;
             default -> false;
         };
     }
@@ -40,21 +42,26 @@ enum Event {
     /** Whether a command may be executed without a timely reply. */
     boolean losesReplies() {
         return switch (this) {
-            case STALL, SHORT_RESTART, RESTART, RESETS, SILENT_DROP -> true;
+            case STALL, SHORT_RESTART, RESTART, EMPTY_RESTART, RESETS, SILENT_DROP -> true;
             default -> replicas() > 0;
         };
     }
 
-    /** Whether a replica is promoted, which may lack the latest writes. */
+    /** Whether another server process takes over before the leases expire. */
+    boolean changesServer() {
+        return replicas() > 0 || this == SHORT_RESTART || this == RESTART || this == EMPTY_RESTART;
+    }
+
+    /** Whether the new server may lack acknowledged writes. */
     boolean losesWrites() {
-        return replicas() > 0 && this != SENTINEL_PAUSE;
+        return this == EMPTY_RESTART || (replicas() > 0 && this != SENTINEL_PAUSE);
     }
 
     /** How many replicas the primary has. The event promotes one of them. */
     int replicas() {
         return switch (this) {
             case SENTINEL_PAUSE, SENTINEL_FAILOVER, SENTINEL_KILL, SENTINEL_HANG -> 2;
-            case MOVED_ENDPOINT, RESET_AND_MOVE, CLUSTER_KILL, CLUSTER_HANG -> 1;
+            case MOVED_ENDPOINT, RESET_AND_MOVE, HANG_AND_MOVE, CLUSTER_KILL, CLUSTER_HANG -> 1;
             default -> 0;
         };
     }

@@ -13,33 +13,36 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** The table of {@code docs/safety.md}: the harm that a run saw, and in italics what else is tolerated. */
+/** The table of {@code docs/safety.md}: the harm that a run saw. */
 final class EventTable {
 
     private EventTable() {}
 
     static List<String> lines(List<Result> results) {
         List<String> lines = new ArrayList<>(List.of(
-                "| event | Holdfast: defaults | exactly-once counter | durable lock or counter | Redisson: defaults |",
-                "| --- | --- | --- | --- | --- |"));
+                "| event | Holdfast: defaults | grace period | exactly-once counter | durable lock or counter | Redisson: defaults |",
+                "| --- | --- | --- | --- | --- | --- |"));
         results.stream()
                 .collect(groupingBy(each -> each.scenario().event(), TreeMap::new, toList()))
-                .forEach((event, rows) -> lines.add("| %s | %s | %s | %s | %s |"
+                .forEach((event, rows) -> lines.add("| %s | %s | %s | %s | %s | %s |"
                         .formatted(
                                 event.description,
                                 holdfast(rows, Column.DEFAULTS),
+                                holdfast(rows, Column.GRACE_PERIOD),
                                 holdfast(rows, Column.EXACTLY_ONCE),
                                 holdfast(rows, Column.DURABLE),
-                                cell(union(rows, each -> each.redisson().keySet()), Set.of()))));
+                                cell(union(rows, each -> each.redisson().keySet())))));
         return lines;
     }
 
     private enum Column {
         DEFAULTS,
+        GRACE_PERIOD,
         EXACTLY_ONCE,
         DURABLE;
 
         static Column of(Result row) {
+            if (row.scenario().primitive().hasGracePeriod()) return GRACE_PERIOD;
             if (row.scenario().primitive().isDurable()) return DURABLE;
             return row.scenario().primitive().isExactlyOnce() ? EXACTLY_ONCE : DEFAULTS;
         }
@@ -49,7 +52,7 @@ final class EventTable {
         List<Result> rows =
                 all.stream().filter(each -> Column.of(each) == column).toList();
         if (rows.isEmpty()) return "-";
-        return cell(union(rows, each -> each.holdfast().keySet()), union(rows, each -> Tolerance.of(each.scenario())));
+        return cell(union(rows, each -> each.holdfast().keySet()));
     }
 
     private static Set<Harm> union(List<Result> rows, Function<Result, Set<Harm>> harms) {
@@ -58,11 +61,8 @@ final class EventTable {
         return union;
     }
 
-    private static String cell(Set<Harm> seen, Set<Harm> tolerated) {
-        String cell = EnumSet.allOf(Harm.class).stream()
-                .filter(harm -> seen.contains(harm) || tolerated.contains(harm))
-                .map(harm -> seen.contains(harm) ? Scenario.label(harm) : "*" + Scenario.label(harm) + "*")
-                .collect(joining(", "));
+    private static String cell(Set<Harm> seen) {
+        String cell = seen.stream().map(Scenario::label).collect(joining(", "));
         return cell.isEmpty() ? "ok" : cell.replace('-', ' ');
     }
 }

@@ -25,12 +25,16 @@ import org.redisson.config.Config;
 /** Holdfast over one of its connections. */
 final class HoldfastClient implements Client {
 
+    /** The value that the manual recommends. */
+    static final Duration GRACE_PERIOD = Duration.ofSeconds(10);
+
     private final Holdfast holdfast;
     private final Runnable closeLibrary;
     private final Map<String, Lease> leases = new ConcurrentHashMap<>();
 
     private HoldfastClient(Call first, Holdfast.Builder builder, Runnable closeLibrary) {
         if (first.primitive().isExactlyOnce()) builder.patience(Duration.ofSeconds(60));
+        if (first.primitive().hasGracePeriod()) builder.gracePeriod(GRACE_PERIOD);
         holdfast = builder.connect();
         this.closeLibrary = closeLibrary;
     }
@@ -97,7 +101,8 @@ final class HoldfastClient implements Client {
     private Lease acquire(Call call) throws InterruptedException {
         return switch (call.primitive()) {
             case PLAIN_LOCK -> holdfast.plainLock(call.name()).acquire();
-            case SEMAPHORE -> holdfast.semaphore(call.name(), 1).acquire();
+            case SEMAPHORE, GRACE_SEMAPHORE ->
+                holdfast.semaphore(call.name(), 1).acquire();
             default -> lock(call).acquire();
         };
     }
@@ -105,7 +110,8 @@ final class HoldfastClient implements Client {
     private Optional<? extends Lease> tryAcquire(Call call) {
         return switch (call.primitive()) {
             case PLAIN_LOCK -> holdfast.plainLock(call.name()).tryAcquire();
-            case SEMAPHORE -> holdfast.semaphore(call.name(), 1).tryAcquire();
+            case SEMAPHORE, GRACE_SEMAPHORE ->
+                holdfast.semaphore(call.name(), 1).tryAcquire();
             default -> lock(call).tryAcquire();
         };
     }

@@ -3,7 +3,9 @@ package dev.holdfast.scenarios;
 import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import dev.holdfast.scenarios.Scenario.Connection;
 import dev.holdfast.scenarios.Scenario.Harm;
+import dev.holdfast.scenarios.Scenario.State;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -37,8 +39,8 @@ final class Runner {
     }
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private final Deployment deployment = new Deployment();
     private final Timeline timeline = new Timeline();
+    private final Deployment deployment = new Deployment(this::openLostWindow);
     private final List<Trial> trials = new ArrayList<>();
 
     private Runner() {}
@@ -66,7 +68,7 @@ final class Runner {
                     .distinct()
                     .forEach(each -> trials.add(new Trial(each, deployment, timeline)));
             for (Trial trial : trials) finish(begin(List.of(trial), Trial::connect));
-            finish(begin(trials, Trial::warmUp));
+            finish(begin(withGracePeriod(false), Trial::warmUp));
             return fault;
         } finally {
             STARTING.unlock();
@@ -74,7 +76,10 @@ final class Runner {
     }
 
     private void play(Deployment.Fault fault) throws Exception {
+        // These clients wait until their server is one period old, which need not delay the others.
+        List<Future<?>> warmingUp = begin(withGracePeriod(true), Trial::warmUp);
         SECONDS.sleep(IDLE_SECONDS);
+        finish(warmingUp);
         finish(begin(trials, Trial::prepare));
         List<Future<?>> running = begin(trials, trial -> trial.run(threads));
         SECONDS.sleep(QUEUEING_SECONDS);
@@ -82,6 +87,20 @@ final class Runner {
         timeline.over().reach();
         deployment.replaceLostReplica();
         finish(running);
+    }
+
+    /** Waits for Holdfast's grants, so that they are lost on a busy machine too. Redisson's may be waiting for a replica. */
+    private void openLostWindow() {
+        timeline.losingWrites().reach();
+        for (Trial trial : trials)
+            if (trial.scenario.state() == State.RARELY_USED && trial.scenario.connection() != Connection.PEER)
+                trial.rareGrant.orTimeout(1, MINUTES).join();
+    }
+
+    private List<Trial> withGracePeriod(boolean isSet) {
+        return trials.stream()
+                .filter(each -> each.scenario.primitive().hasGracePeriod() == isSet)
+                .toList();
     }
 
     private List<Future<?>> begin(List<Trial> some, Step step) {

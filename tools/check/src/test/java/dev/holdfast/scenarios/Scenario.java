@@ -23,6 +23,8 @@ record Scenario(Event event, State state, Connection connection, Primitive primi
         BUSY,
         /** Takes over from a rival just after the event has begun, and holds for 6 s. Then they take turns of 3 s. */
         LONG_HOLDS,
+        /** Takes a free name just when Redis begins to lose writes, and holds it quietly while a rival tries to enter. */
+        RARELY_USED,
         /** Makes one call long before the event, and the next one after it. */
         IDLE,
         /** Connects long before the event, and makes its first call after it. */
@@ -50,7 +52,14 @@ record Scenario(Event event, State state, Connection connection, Primitive primi
         /** Waits for all replicas. */
         DURABLE_LOCK,
         /** An exactly-once counter that waits for all replicas. */
-        DURABLE_COUNTER;
+        DURABLE_COUNTER,
+        /** Subject and rival have the recommended grace period. */
+        GRACE_LOCK,
+        GRACE_SEMAPHORE;
+
+        boolean hasGracePeriod() {
+            return this == GRACE_LOCK || this == GRACE_SEMAPHORE;
+        }
 
         boolean isCounter() {
             return this == COUNTER || isExactlyOnce();
@@ -122,9 +131,15 @@ record Scenario(Event event, State state, Connection connection, Primitive primi
     private boolean makesSense() {
         boolean needsLease = state == State.HOLDING || state == State.WAITING || state == State.RELEASING;
         if (primitive.isCounter() && (needsLease || state == State.LONG_HOLDS)) return false;
+        if (state == State.RARELY_USED) return event.losesWrites() && !primitive.isCounter() && !primitive.isDurable();
+        // This event only shows whether a quiet holder finds the new server.
+        if (event == Event.HANG_AND_MOVE) return false;
+        // No count survives without the data.
+        if (event == Event.EMPTY_RESTART && primitive.isCounter()) return false;
         // These options matter only to calls during the event.
         boolean calls = state == State.CALLING || state == State.BUSY || state == State.LONG_HOLDS;
         if ((primitive.isExactlyOnce() || primitive.isDurable()) && !calls) return false;
+        if (primitive.hasGracePeriod()) return event.changesServer() && (needsLease || calls);
         if (primitive.isDurable() && event.replicas() == 0) return false;
         // No lease outlasts the long outage, and the other events end before a pool has settled.
         if ((event == Event.LONG_OUTAGE) != (state == State.SERVING)) return false;
@@ -135,8 +150,8 @@ record Scenario(Event event, State state, Connection connection, Primitive primi
     /** The same steps with Redisson's own primitive. */
     Scenario peer() {
         Primitive closest = switch (primitive) {
-            case LOCK, PLAIN_LOCK, DURABLE_LOCK -> Primitive.LOCK;
-            case SEMAPHORE -> Primitive.SEMAPHORE;
+            case LOCK, PLAIN_LOCK, DURABLE_LOCK, GRACE_LOCK -> Primitive.LOCK;
+            case SEMAPHORE, GRACE_SEMAPHORE -> Primitive.SEMAPHORE;
             case COUNTER, EXACTLY_ONCE_COUNTER, DURABLE_COUNTER -> Primitive.COUNTER;
         };
         return new Scenario(event, state, Connection.PEER, closest);

@@ -4,11 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toList;
+import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.holdfast.scenarios.Runner.Result;
+import dev.holdfast.scenarios.Scenario.Harm;
+import dev.holdfast.scenarios.Scenario.State;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -26,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Holdfast suffers no harm beyond what {@code docs/safety.md} prints. Redisson's outcome is recorded, and never fails a test. */
+/** Holdfast suffers no harm beyond what {@link Tolerance} lists. Redisson's outcome is recorded, and never fails a test. */
 final class ScenariosTest {
 
     /** Two cores keep up with about this many scenarios at a time. */
@@ -43,18 +46,23 @@ final class ScenariosTest {
         Map<Event, List<Scenario>> byEvent =
                 scenarios.stream().collect(groupingBy(Scenario::event, TreeMap::new, toList()));
         ExecutorService events = Executors.newFixedThreadPool(
-                Math.min(CONCURRENT_EVENTS, CONCURRENT_SCENARIOS * byEvent.size() / scenarios.size()));
+                Math.max(1, Math.min(CONCURRENT_EVENTS, CONCURRENT_SCENARIOS * byEvent.size() / scenarios.size())));
+        // This event has few scenarios and mostly waits, so it runs beside the others.
+        ExecutorService hang = Executors.newSingleThreadExecutor();
         List<Result> reported = new ArrayList<>();
         List<DynamicTest> tests = new ArrayList<>();
         byEvent.forEach((event, rows) -> {
-            Future<List<Result>> results = events.submit(() -> Runner.run(event, rows));
+            Future<List<Result>> results =
+                    (event == Event.HANG_AND_MOVE ? hang : events).submit(() -> Runner.run(event, rows));
             tests.add(dynamicTest(Scenario.label(event), () -> {
                 reported.addAll(results.get());
                 Report.write(reported);
                 assertPassed(results.get());
+                assertGrantsWereLost(results.get());
             }));
         });
         events.shutdown();
+        hang.shutdown();
         return tests;
     }
 
@@ -64,17 +72,39 @@ final class ScenariosTest {
     }
 
     @Test
-    void theManualPrintsExactlyWhatIsTolerated() throws IOException {
-        List<Result> unharmed = Scenario.all().stream()
-                .map(each -> new Result(each, Map.of(), Map.of()))
+    void theManualShowsEveryEventAndOnlyToleratedHarm() throws IOException {
+        List<String> worst = EventTable.lines(Scenario.all().stream()
+                .map(each -> new Result(
+                        each, Tolerance.of(each).stream().collect(toMap(harm -> harm, harm -> "")), Map.of()))
+                .toList());
+        List<String> manual = Files.readAllLines(Path.of("../../docs/safety.md")).stream()
+                .dropWhile(line -> !line.equals(worst.get(0)))
+                .takeWhile(line -> !line.isEmpty())
                 .toList();
-        assertThat(withoutObservations(Files.readAllLines(Path.of("../../docs/safety.md"))))
-                .containsSequence(withoutObservations(EventTable.lines(unharmed)));
+        assertThat(manual).zipSatisfy(worst, (shown, tolerated) -> {
+            assertThat(cells(shown).get(0)).isEqualTo(cells(tolerated).get(0));
+            assertThat(cells(shown)).zipSatisfy(cells(tolerated), (cell, limit) -> {
+                if (cell.equals("ok")) assertThat(limit).isNotEqualTo("-");
+                else assertThat(cell.split(", ", -1)).isSubsetOf(limit.split(", ", -1));
+            });
+        });
     }
 
-    /** Removes what differs between runs: the italics, and Redisson's column. */
-    private static List<String> withoutObservations(List<String> lines) {
-        return lines.stream().map(line -> line.replaceAll("\\*|[^|]*\\|$", "")).toList();
+    /** The cells of a row, without Redisson's. */
+    private static List<String> cells(String row) {
+        return List.of(row.substring(0, row.lastIndexOf(" | ")).split(" \\| ", -1));
+    }
+
+    /** Otherwise the lost window was missed, and the rows with a grace period prove nothing. */
+    private static void assertGrantsWereLost(List<Result> results) {
+        List<Result> controls = results.stream()
+                .filter(each -> each.scenario().state() == State.RARELY_USED)
+                .filter(each -> !each.scenario().primitive().hasGracePeriod())
+                .toList();
+        if (!controls.isEmpty())
+            assertThat(controls)
+                    .as("rarely used locks without a grace period")
+                    .anyMatch(each -> each.holdfast().containsKey(Harm.SECOND_HOLDER));
     }
 
     private static List<Enum<?>> values(List<Scenario> scenarios) {

@@ -4,11 +4,16 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** When an event began, and when the servers were available again. */
-record Timeline(Moment begun, Moment over) {
+/** When the writes began that an event loses, when the event began, and when the servers were available again. */
+record Timeline(Moment losingWrites, Moment begun, Moment over) {
 
     Timeline() {
-        this(new Moment(), new Moment());
+        this(new Moment(), new Moment(), new Moment());
+    }
+
+    /** The present, for the details of a harm. */
+    String now() {
+        return "event begun: " + begun.age() + ", over: " + over.age();
     }
 
     static final class Moment {
@@ -19,6 +24,12 @@ record Timeline(Moment begun, Moment over) {
         void reach() {
             nanos = System.nanoTime();
             reached.countDown();
+        }
+
+        private String age() {
+            return reached.getCount() > 0
+                    ? "not yet"
+                    : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos) + " ms ago";
         }
 
         /** Whether the moment was at least this long ago. */

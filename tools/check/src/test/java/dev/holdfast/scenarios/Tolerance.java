@@ -11,11 +11,12 @@ import static dev.holdfast.scenarios.Scenario.Harm.UNKNOWN_RELEASE;
 
 import dev.holdfast.scenarios.Scenario.Harm;
 import dev.holdfast.scenarios.Scenario.Primitive;
+import dev.holdfast.scenarios.Scenario.State;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** The harm that Holdfast may suffer in a scenario. A test ensures that {@code docs/safety.md} prints exactly this. */
+/** The harm that Holdfast may suffer in a scenario. A test ensures that {@code docs/safety.md} shows no other harm. */
 final class Tolerance {
 
     private Tolerance() {}
@@ -26,8 +27,11 @@ final class Tolerance {
         Set<Harm> harms = ofCalls(event, scenario.primitive());
         // Resets go on until the end, so they can hit any call.
         if (event == Event.RESETS) return harms;
+        // An empty server also lacks the grants from long before the event.
+        if (event == Event.EMPTY_RESTART && scenario.state() != State.IDLE && scenario.state() != State.FIRST_CALL)
+            return harms;
         switch (scenario.state()) {
-            case CALLING, BUSY, LONG_HOLDS -> {}
+            case CALLING, BUSY, LONG_HOLDS, RARELY_USED -> {}
             case RELEASING -> harms.retainAll(Set.of(UNKNOWN_RELEASE));
             case SERVING -> harms.retainAll(Set.of(TIMEOUT));
             case HOLDING, WAITING, IDLE, FIRST_CALL -> harms.clear();
@@ -43,7 +47,7 @@ final class Tolerance {
         if (event.losesReplies() && primitive == Primitive.COUNTER) harms.add(UNKNOWN_INCREMENT);
         // Even under a pause, the replica may be promoted before it has confirmed the last write.
         if (primitive.isDurable()) harms.add(primitive.isCounter() ? UNKNOWN_INCREMENT : REFUSAL);
-        if (!event.losesWrites()) return harms;
+        if (!event.losesWrites() || primitive.hasGracePeriod()) return harms;
         // The lost writes may include the session by which Redis deduplicates a retry.
         if (primitive.isCounter()) harms.add(UNKNOWN_INCREMENT);
         if (!primitive.isDurable())

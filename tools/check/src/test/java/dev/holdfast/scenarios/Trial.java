@@ -28,6 +28,9 @@ final class Trial {
     /** The time between the event and the steps that come after it. */
     private static final Duration SETTLE = Duration.ofSeconds(5);
 
+    /** By then a rival with a grace period enters, unless the holder has reclaimed its lease. */
+    private static final Duration BEYOND_GRACE = HoldfastClient.GRACE_PERIOD.plus(SETTLE);
+
     /** The default retry timeout, less a margin for calls that began just before the event. */
     private static final Duration RETRIES = Duration.ofSeconds(9);
 
@@ -45,6 +48,10 @@ final class Trial {
 
     final Scenario scenario;
     final Witness witness = new Witness();
+
+    /** Completes when the subject holds its rarely used name. */
+    final CompletableFuture<Void> rareGrant = new CompletableFuture<>();
+
     private final Tally tally = new Tally(witness);
     private final Timeline timeline;
     private final String name;
@@ -67,7 +74,12 @@ final class Trial {
         if (scenario.primitive().isExactlyOnce()) return "patient";
         return switch (scenario.state()) {
             case IDLE, FIRST_CALL -> name;
-            default -> scenario.state().name();
+            case RARELY_USED, RELEASING -> scenario.state().name();
+            // Connecting takes most of the CPU time, and the two states above cover quiet clients.
+            default ->
+                scenario.primitive().hasGracePeriod()
+                        ? "active"
+                        : scenario.state().name();
         };
     }
 
@@ -88,7 +100,7 @@ final class Trial {
             case HOLDING, RELEASING -> subject.hold();
             case WAITING, LONG_HOLDS -> rival.hold();
             case CALLING, SERVING -> subject.use(Operation.ACQUIRE);
-            case BUSY, IDLE, FIRST_CALL -> {}
+            case BUSY, RARELY_USED, IDLE, FIRST_CALL -> {}
         }
         tally.replicated();
     }
@@ -96,8 +108,8 @@ final class Trial {
     /** From just before the event to the end. */
     void run(ExecutorService threads) throws Exception {
         switch (scenario.state()) {
-            case HOLDING -> releaseAfter(HOLD, threads);
-            case RELEASING -> releaseAfter(Duration.ZERO, threads);
+            case HOLDING -> releaseAfter(timeline.begun(), HOLD, threads);
+            case RELEASING -> releaseAfter(timeline.begun(), Duration.ZERO, threads);
             case WAITING -> {
                 Future<?> waiter = threads.submit(() -> subject.use(Operation.ACQUIRE));
                 timeline.over().await(SETTLE);
@@ -124,6 +136,14 @@ final class Trial {
                 rival.keepBusy(LONG_WORK_MILLIS);
                 other.get();
             }
+            case RARELY_USED -> {
+                timeline.losingWrites().await(Duration.ZERO);
+                if (subject.call(Operation.ACQUIRE).isPresent()) {
+                    subject.enter();
+                    rareGrant.complete(null);
+                    releaseAfter(timeline.over(), BEYOND_GRACE, threads);
+                }
+            }
             case SERVING -> {
                 RequestPool.serve(timeline, witness, subject::request);
                 timeline.over().await(SETTLE);
@@ -141,10 +161,10 @@ final class Trial {
         else if (!witness.harms().containsKey(Harm.BLOCKED_LOCK)) intrude(end);
     }
 
-    private void releaseAfter(Duration hold, ExecutorService threads) throws Exception {
+    private void releaseAfter(Moment start, Duration hold, ExecutorService threads) throws Exception {
         Moment released = new Moment();
         Future<?> intruder = threads.submit(() -> intrude(released));
-        timeline.begun().await(hold);
+        start.await(hold);
         subject.release();
         released.reach();
         intruder.get();
@@ -202,7 +222,7 @@ final class Trial {
 
         Actor(Application application, String group, Connection connection) {
             this.application = application;
-            this.group = group;
+            this.group = scenario.primitive().hasGracePeriod() ? group + "/grace" : group;
             this.connection = connection;
         }
 
@@ -298,7 +318,7 @@ final class Trial {
         }
 
         private void blame(Harm harm, String detail) {
-            if (this == subject) witness.record(harm, detail);
+            if (this == subject) witness.record(harm, detail + " (" + timeline.now() + ")");
         }
     }
 }
