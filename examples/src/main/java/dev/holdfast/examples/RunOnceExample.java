@@ -20,7 +20,7 @@ public final class RunOnceExample {
     static void run(String redis, PrintStream out) {
         for (String node : new String[] {"node 1", "node 2", "node 3"}) {
             try (Holdfast holdfast = Holdfast.connect(redis)) {
-                // Longer than the clocks of two nodes can differ, shorter than the time until the next night.
+                // Longer than the clock skew plus any delay of the trigger, shorter than the time until the next night.
                 RunOnce nightly = RunOnce.builder(holdfast.lock("job:nightly"))
                         .minimumHold(Duration.ofHours(1))
                         .maximumHold(Duration.ofHours(6))
