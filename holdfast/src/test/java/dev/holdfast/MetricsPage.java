@@ -45,17 +45,17 @@ final class MetricsPage {
             RedisFenceGate.over(holdfast.transport()).telling(meters.fence("redis"));
             ```
 
-            Listeners add up. Clients that share a registry must share one `LockMeters`; a second one, or a `MeterFilter` that merges gauges, logs a
-            warning. A meter adds about a microsecond to each call. If the registry throws, the client logs the exception and continues.
+            Each call of `listener` adds a listener. Clients that share a registry must share one `LockMeters`. A second one logs a warning, and so does
+            a `MeterFilter` that merges gauges. A meter adds about a microsecond to each call. If the registry throws, the client logs the exception and continues.
 
             ## Tags and types
 
             - **`kind`** of a lock meter is one of %3$s. A group's meters are registered on its first use.
-            - **`group`** is the name up to its first colon (`orders` for `orders:42`), or the whole name. `MeterOptions.withTagger` replaces these
-              rules. Beyond %1$d groups (`withMostGroups`), new ones count as `%2$s`, which is logged once.
-            - Behind `lock:`, `locks:`, ShedLock's prefix or a registry key, the next word is the group (`order` for `lock:order:42`), for up to half
-              of the groups. Names with a digit and no colon (`order-42`, UUIDs) get a fifth, but at least 20. Prefer `user:alice` to `user-alice`.
-              A segment with `@` is never a group.
+            - **`group`** keeps the number of time series small. Name your locks `type:id`: both `order:42` and `lock:order:42` are reported as the
+              group `order`. `locks:`, ShedLock's prefix and a registry key are skipped in the same way, for up to half of the groups.
+              A segment with `@`, such as a mail address, never becomes a group. `MeterOptions.withTagger` replaces these rules.
+            - **A name without a colon becomes a group of its own**, so prefer `user:alice` to `user-alice`. Beyond %1$d groups (`withMostGroups`), new
+              ones are reported as `%2$s`, which is logged once. By default, names with a digit, like `order-42` or a UUID, get only 20 of the groups.
             - **Timers** publish a maximum and twelve buckets from 100 µs to 30 s; `withObjectives` and `withPercentileHistogram` change those.
             - **Gauges** are computed on each scrape and cover this process only. An `Inspector` shows the holders and waiters of all processes.
             """.formatted(
