@@ -83,6 +83,7 @@ class RedisRateFaultTest extends RealClients {
                 .hasMessageContaining("\"r\"")
                 .hasMessageContaining("\"" + text + "\"");
         assertThatThrownBy(limiter::acquire).isInstanceOf(UnexpectedValueException.class);
+        assertThatThrownBy(limiter::availablePermits).isInstanceOf(UnexpectedValueException.class);
         assertThat(server.command("GET", KEY)).isEqualTo(text);
     }
 
@@ -293,6 +294,66 @@ class RedisRateFaultTest extends RealClients {
         assertThat(first.giveBack()).as("others took after them").isFalse();
         assertThat(limiter.tryAcquire().admitted()).isFalse();
         assertThat(last.giveBack()).isTrue();
+        assertThat(limiter.availablePermits()).isEqualTo(1);
         assertThat(limiter.tryAcquire().admitted()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"maxmemory", "min-replicas-to-write"})
+    void aServerThatRefusesWritesIsRead(String setting) {
+        RedisServer server = closing(RedisServer.start());
+        RateLimiter limiter = limiter(server.uri(), HOURLY);
+        limiter.tryAcquire();
+        server.command("CONFIG", "SET", setting, "1");
+        assertThat(limiter.availablePermits()).isEqualTo(2);
+    }
+
+    @Test
+    void aLimiterWhoseKeyWasDeletedIgnoresItsReturnedPermits() throws InterruptedException {
+        RedisServer server = shared();
+        RateLimiter limiter = limiter(server.uri(), HOURLY.withBurst(10));
+        limiter.tryAcquire(8);
+        TakenPermits unused = limiter.take(1, Duration.ZERO).orElseThrow();
+        limiter.tryAcquire();
+        unused.giveBack();
+        server.command("DEL", KEY);
+        for (int i = 0; i < 4; i++)
+            assertThat(limiter.withLimit(HOURLY).tryAcquire().admitted()).isEqualTo(i < 3);
+    }
+
+    @Test
+    void closingReturnsThePermitsOfThousandsOfWaiters() {
+        RedisServer server = shared();
+        var leaving = client(server.uri(), Duration.ofSeconds(60));
+        RateLimiter limiter = RateLimiter.on(leaving, "r", HOURLY);
+        limiter.tryAcquire(3);
+        for (int i = 1; i <= 6_000; i++) {
+            limiter.acquireAsync();
+            if (i % 100 == 0) assertThat(limiter.availablePermits()).isZero();
+        }
+        leaving.close();
+        assertThat(limiter(server.uri(), HOURLY).tryAcquire().resetAfter())
+                .isBetween(Duration.ofMinutes(50), Duration.ofHours(1));
+    }
+
+    @Test
+    void theListOfReturnedPermitsKeepsItsFormatAndCap() {
+        RedisServer server = shared();
+        RateStore store = store(server.uri()).rates();
+        Span hour = new Span(3_600_000_000L, 0);
+        Take take = new Take("r", new Pace(1, hour.micros()), hour, hour, 1L << 50);
+        List<Taken> taken = new ArrayList<>();
+        for (int i = 0; i < 2_100; i++)
+            taken.add((Taken) store.take(take).toCompletableFuture().join());
+        List<CompletableFuture<Boolean>> returns = new ArrayList<>();
+        for (int i = 2_098; i > 0; i -= 2)
+            returns.add(store.giveBack("r", taken.get(i)).toCompletableFuture());
+        assertThat(returns).allMatch(CompletableFuture::join);
+        List<String> stored = List.of(server.command("GET", KEY + "-returned").split(" "));
+        assertThat(stored.get(0)).matches("[0-9]+:1:3600000000");
+        assertThat(stored.subList(1, stored.size()))
+                .hasSize(1_000)
+                .isSorted()
+                .allMatch(range -> range.matches("[0-9]+:0:[0-9]+:0"));
     }
 }

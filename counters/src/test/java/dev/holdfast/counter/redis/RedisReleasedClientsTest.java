@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -145,5 +146,34 @@ class RedisReleasedClientsTest extends RealClients {
         assertThat(released("window_add.lua", List.of("holdfast:{w}:window"), hour + "/60", "60000000", "60", "1", "3"))
                 .containsExactly("count", "4");
         assertThat(window.addIfAtMost(1, 4).added()).isFalse();
+    }
+
+    @Test
+    void permitsThatBothReturnAreNeitherLostNorDoubled() throws Exception {
+        RateLimiter limiter = RateLimiter.on(client, "r", new RateLimit(1, Duration.ofHours(1), 100));
+        List<String> keys = List.of("holdfast:{r}:rate", "holdfast:{r}:rate-returned");
+        String hour = "3600000000";
+        Random random = new Random(1);
+        limiter.tryAcquire();
+        int used = 1;
+        for (int round = 0; round < 8; round++) {
+            List<TakenPermits> mine = new ArrayList<>();
+            List<List<String>> theirs = new ArrayList<>();
+            for (int i = 0; i < 10; i++) {
+                mine.add(limiter.take(1 + random.nextInt(3), Duration.ZERO).orElseThrow());
+                theirs.add(released("rate_take_returned.lua", keys, "1", hour, hour, "0", hour + "00", "0", "0"));
+            }
+            used += 1 + (int) mine.remove(random.nextInt(10)).permits();
+            theirs.remove(random.nextInt(10));
+            var returns = mine.stream()
+                    .map(each -> each.giveBackAsync().toCompletableFuture())
+                    .toList();
+            for (List<String> taken : theirs)
+                assertThat(released("rate_give_back.lua", keys, taken.get(5), taken.get(4)))
+                        .containsExactly("given");
+            assertThat(returns).allMatch(CompletableFuture::join);
+        }
+        assertThat(limiter.tryAcquire(100 - used).admitted()).isTrue();
+        assertThat(limiter.tryAcquire().admitted()).isFalse();
     }
 }
