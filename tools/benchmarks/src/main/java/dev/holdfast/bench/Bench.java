@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
             "The libraries take turns on one Redis, in several rounds. Ratios are computed per round, and carry over to other "
                     + "machines better than absolute figures. Keep the machine otherwise idle.",
             "",
-            "Without options, it measures everything on docs/performance.md in about 28 minutes, and rewrites that page. "
+            "Without options, it measures everything on docs/performance.md in about 31 minutes, and rewrites that page. "
                     + "The full report is saved under target/bench after every step.",
             "",
             "The fleet benchmarks start their own servers, and need a limit of 15 000 open files (ulimit -Hn).",

@@ -69,7 +69,8 @@ public final class Overview {
             new Row("uncontended-1", "Over Jedis, 1 thread", Metric.THROUGHPUT, HOLDFAST_JEDIS),
             new Row("uncontended-16", "Over Jedis, 16 threads", Metric.THROUGHPUT, HOLDFAST_JEDIS),
             new Row("one-lock-16", "One lock, 16 threads of one JVM"),
-            new Row("jvms-1-0ms", "One lock, 3 JVMs of 1 thread"),
+            new Row("jvms-1-0ms", "One lock, 3 JVMs of 1 thread, 0 ms holds"),
+            new Row("jvms-1-1ms", "One lock, 3 JVMs of 1 thread, 1 ms holds"),
             new Row("jvms-4-1ms", "One lock, 3 JVMs of 4 threads, 1 ms holds"),
             new Row("try-other", "Try a lock that another client holds"),
             new Row("try-same", "Try a lock that the same client holds"),
@@ -81,14 +82,18 @@ public final class Overview {
             new Row("increment-64", "Increment one counter, 64 threads"),
             new Row("uncontended-1+", "Lock and unlock, 1 thread"),
             new Row("uncontended-16+", "Lock and unlock, 16 threads, separate locks"),
-            new Row("jvms-1-0ms+", "One lock, 3 JVMs of 1 thread"));
+            new Row("jvms-1-0ms+", "One lock, 3 JVMs of 1 thread, 0 ms holds"));
 
     private static final List<Row> COSTS = List.of(
             new Row("jvms-1-0ms+", "Median gap when the lock moves to another JVM", Metric.HANDOVER),
+            new Row("jvms-1-1ms", "Longest wait, 3 JVMs of 1 thread, 1 ms holds", Metric.LONGEST_WAIT),
             new Row("paused-waiter", "Longest wait behind a waiter paused for 2 s", Metric.LONGEST_WAIT),
             new Row("uncontended-16", "Client CPU per hold, 16 threads", Metric.CLIENT_CPU),
             new Row("uncontended-16", "Server CPU per hold, 16 threads", Metric.SERVER_CPU),
-            new Row("jvms-1-0ms", "Server CPU per hold, one lock, 3 JVMs", Metric.SERVER_CPU),
+            new Row("jvms-1-0ms", "Server CPU per hold, one lock, 3 JVMs, 0 ms holds", Metric.SERVER_CPU),
+            new Row("free-permit", "Server CPU per free permit, 1 thread", Metric.SERVER_CPU),
+            new Row("free-read-lock", "Server CPU per free read lock, 1 thread", Metric.SERVER_CPU),
+            new Row("counter-get", "Server CPU per counter `get()`, 1 thread", Metric.SERVER_CPU),
             new Row("heap-held", "Heap per held lock", Metric.HEAP),
             new Row("start-cold", "Cold start, new JVM to first lock", Metric.READY),
             new Row("start-cold", "Cold start, CPU time", Metric.START_CPU),
@@ -170,6 +175,7 @@ public final class Overview {
                 Where results are close, there are three times
                 as many shorter rounds, in which the libraries alternate every 5 ms (50 ms with 16 threads) \
                 in random order.
+                Unless a row names a longer hold, a lock is released at once, with no work under it.
 
                 """).append(table(RATES));
         text.append("\n## Hand-over, CPU, memory and startup\n\n").append(table(COSTS));

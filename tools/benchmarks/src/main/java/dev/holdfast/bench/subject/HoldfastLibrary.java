@@ -173,6 +173,10 @@ record HoldfastLibrary(Holdfast holdfast, LeaseOptions options, Runnable disconn
             case READ_LOCK -> acquireAndRelease(holdfast.readWriteLock(name).readLock());
             case WRITE_LOCK -> acquireAndRelease(holdfast.readWriteLock(name).writeLock());
             case COUNTER -> holdfast.counter(name)::increment;
+            case COUNTER_READ -> {
+                holdfast.counter(name).increment();
+                yield holdfast.counter(name)::get;
+            }
             case BUFFERED_COUNTER -> holdfast.counters().buffered(name)::increment;
             case BOUNDED_COUNTER -> {
                 BoundedCounter counter = holdfast.bounded(name, 0, Use.BOUND);

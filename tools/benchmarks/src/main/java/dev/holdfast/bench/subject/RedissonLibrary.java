@@ -67,6 +67,10 @@ record RedissonLibrary(RedissonClient client, boolean fair) implements Library {
             case READ_LOCK -> lockAndUnlock(client.getReadWriteLock(name).readLock());
             case WRITE_LOCK -> lockAndUnlock(client.getReadWriteLock(name).writeLock());
             case COUNTER -> client.getAtomicLong(name)::incrementAndGet;
+            case COUNTER_READ -> {
+                client.getAtomicLong(name).incrementAndGet();
+                yield client.getAtomicLong(name)::get;
+            }
             case RATE_LIMITER -> {
                 RRateLimiter limiter = client.getRateLimiter(name);
                 limiter.trySetRate(RateType.OVERALL, Use.RATE_PER_SECOND, Duration.ofSeconds(1));

@@ -12,6 +12,8 @@ public enum Use {
     WRITE_LOCK,
     /** Add 1 to a counter, and get the exact result. */
     COUNTER,
+    /** Read a counter that exists. */
+    COUNTER_READ,
     /** Add 1 to a counter later, without waiting for the result. */
     BUFFERED_COUNTER,
     /** Add 1 to a counter unless it would exceed its bounds, which never happens. */

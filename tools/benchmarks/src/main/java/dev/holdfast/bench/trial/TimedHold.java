@@ -46,6 +46,7 @@ record TimedHold(long requested, long acquired, long released, int jvm, int thre
         Sample sample = new Sample()
                 .with(Metric.THROUGHPUT, holds.size() / (nanos / 1e9))
                 .withLatencies(waits)
+                .with(Metric.LONGEST_WAIT, waits.getMaxValue() / 1e6)
                 .with(Metric.SHARE, (double) share.getMax() / share.getMin());
         if (handOvers.getTotalCount() > 0) {
             sample.with(Metric.HANDOVER, handOvers.getValueAtPercentile(50) / 1e3);

@@ -156,6 +156,9 @@ public final class Works {
                 Work.of("semaphore", "Semaphore of 4, 16 threads")
                         .by(Load.of(16, Operation.use(SEMAPHORE)), REDISSON, HOLDFAST, HOLDFAST_REDISSON)
                         .expect(beside(REDISSON).atLeast(15)),
+                serverCost("free-permit", "A free permit and its release", Operation.use(SEMAPHORE)),
+                serverCost("free-read-lock", "A free read lock and its release", Operation.use(READ_LOCK)),
+                serverCost("counter-get", "Reading a counter", Operation.use(COUNTER_READ)),
                 largeSemaphore(1),
                 largeSemaphore(10),
                 Work.of("read", "Read lock, 16 threads")
@@ -242,6 +245,13 @@ public final class Works {
                 .expect(beside(LETTUCE).atLeast(0.9), beside(REDISSON), beside(SPRING_SPIN), beside(SPRING))
                 .alsoExpect(PLAIN_LOCK)
                 .plan(usual -> usual.sliced(threads));
+    }
+
+    /** With one thread, so that no local hand-over or shared command hides what a call costs the server. */
+    private static Work serverCost(String id, String title, Operation operation) {
+        return Work.of(id, title + ", 1 thread")
+                .by(Load.of(1, operation), REDISSON, HOLDFAST)
+                .expect(ratio(HOLDFAST, REDISSON, SERVER_CPU));
     }
 
     private static Work largeSemaphore(int delayMillis) {
