@@ -1,8 +1,12 @@
 package dev.holdfast.counter.rate;
 
 import dev.holdfast.counter.spi.RateStore.Taken;
+import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.internal.Futures;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Permits that were taken from a {@link RateLimiter}, for a call that may turn out not to be needed. Give them back at
@@ -13,6 +17,7 @@ public final class TakenPermits {
     private final RateLimiter limiter;
     private final long permits;
     private final Taken taken;
+    private final AtomicBoolean returned = new AtomicBoolean();
 
     private TakenPermits(RateLimiter limiter, long permits, Taken taken) {
         this.limiter = limiter;
@@ -37,7 +42,7 @@ public final class TakenPermits {
      * @return false if they have come back already
      */
     public boolean giveBack() {
-        return limiter.steps().await(limiter.giveBack(taken));
+        return limiter.steps().await(giveBackOnce());
     }
 
     /**
@@ -46,7 +51,15 @@ public final class TakenPermits {
      * @return a stage that completes with what {@code giveBack} returns
      */
     public CompletionStage<Boolean> giveBackAsync() {
-        return limiter.steps().async(limiter.giveBack(taken));
+        return limiter.steps().async(giveBackOnce());
+    }
+
+    /** Another caller may have the permits by now, so only a request that was certainly not executed may be repeated. */
+    private CompletionStage<Boolean> giveBackOnce() {
+        if (returned.getAndSet(true)) return CompletableFuture.completedFuture(false);
+        return limiter.giveBack(taken).whenComplete((given, failure) -> {
+            if (failure != null && Futures.cause(failure) instanceof BackendUnavailableException) returned.set(false);
+        });
     }
 
     @Override
