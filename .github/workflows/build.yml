@@ -14,8 +14,8 @@ concurrency:
 
 jobs:
   verify:
-    runs-on: ubuntu-latest
-    timeout-minutes: 50
+    runs-on: ubuntu-24.04
+    timeout-minutes: 70
     strategy:
       fail-fast: false
       matrix:
@@ -27,9 +27,10 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends python3-redis
       # One job has a Redis on the PATH; the other takes the runner's Docker, as a fresh machine does.
       - if: matrix.java == 17
-        run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends redis-server
+        run: sudo apt-get install -y -qq --no-install-recommends redis-server
       - run: .ci/run
       - uses: actions/upload-artifact@v4
         if: failure()
