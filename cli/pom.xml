@@ -95,6 +95,13 @@
           <include>security.md</include>
         </includes>
       </resource>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+      </resource>
     </resources>
     <plugins>
       <plugin>
@@ -107,13 +114,56 @@
             </goals>
             <configuration>
               <!-- Beside the plain jar, under a name that the launcher knows without the version. -->
-              <outputFile>${project.build.directory}/holdfast.jar</outputFile>
+              <finalName>holdfast</finalName>
+              <shadedArtifactAttached>true</shadedArtifactAttached>
+              <shadedClassifierName>all</shadedClassifierName>
+              <filters combine.children="append">
+                <filter>
+                  <!-- Several libraries have this file, and the first would look like ours. THIRD-PARTY.txt covers them all. -->
+                  <artifact>*:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/LICENSE.txt</exclude>
+                  </excludes>
+                </filter>
+              </filters>
               <transformers>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>dev.holdfast.cli.Main</mainClass>
                 </transformer>
               </transformers>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>bundled-licences</id>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <bannedDependencies>
+                  <message>Add each bundled library to META-INF/THIRD-PARTY.txt, and then to the list in cli/pom.xml.</message>
+                  <excludes>
+                    <exclude>*:*:*:*:compile</exclude>
+                    <exclude>*:*:*:*:runtime</exclude>
+                  </excludes>
+                  <includes>
+                    <include>dev.holdfast</include>
+                    <include>com.google.code.gson:gson</include>
+                    <include>info.picocli:picocli</include>
+                    <include>org.apache.commons:commons-pool2</include>
+                    <include>org.jspecify:jspecify</include>
+                    <include>org.slf4j</include>
+                    <include>redis.clients:jedis</include>
+                    <include>redis.clients.authentication:redis-authx-core</include>
+                  </includes>
+                </bannedDependencies>
+              </rules>
             </configuration>
           </execution>
         </executions>

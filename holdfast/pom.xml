@@ -29,6 +29,13 @@
       <!-- Do not declare its Netty 4.2 here: that breaks applications on Netty 4.1 that pin Lettuce 6. See .ci/outside. -->
       <groupId>io.lettuce</groupId>
       <artifactId>lettuce-core</artifactId>
+      <exclusions>
+        <exclusion>
+          <!-- We declare it too. Reactor's older version would fail an application's dependencyConvergence rule. -->
+          <groupId>org.jspecify</groupId>
+          <artifactId>jspecify</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <!-- The page of all meters is written by a test. -->
@@ -84,6 +91,29 @@
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <!-- Applications depend on this artifact alone, so its Javadoc also covers the modules that it pulls in. -->
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <legacyMode>true</legacyMode>
+          <!-- One level below module-info.java, which would limit javadoc to one module. -->
+          <sourcepath>src/main/java/dev;../lock-core/src/main/java/dev;../lock-redis/src/main/java/dev;../counters/src/main/java/dev;../redis-transport/src/main/java/dev</sourcepath>
+          <sourceFileExcludes>
+            <!-- Packages that are not exported. -->
+            <exclude>%regex[.*/(internal|engine|introspect|access|cluster|connection|failover)/.*]</exclude>
+            <!-- These need optional libraries. The Javadoc of their own modules has them. -->
+            <exclude>%regex[.*/(jedis|micrometer|redisson|resilience4j)/.*]</exclude>
+          </sourceFileExcludes>
+          <additionalDependencies>
+            <!-- For the classes of its own internal package. -->
+            <dependency>
+              <groupId>dev.holdfast</groupId>
+              <artifactId>holdfast</artifactId>
+              <version>${project.version}</version>
+            </dependency>
+          </additionalDependencies>
+        </configuration>
       </plugin>
     </plugins>
   </build>

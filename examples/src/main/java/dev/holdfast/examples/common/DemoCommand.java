@@ -14,7 +14,7 @@ import picocli.CommandLine.Spec;
 /** Base of the commands of {@code ./demo}: output, progress, and messages for invalid options. */
 @Command(
         mixinStandardHelpOptions = true,
-        version = "Holdfast demo 0.1.0",
+        versionProvider = DemoVersion.class,
         sortOptions = false,
         usageHelpAutoWidth = true,
         descriptionHeading = "%n",

@@ -37,7 +37,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "./demo bench",
         mixinStandardHelpOptions = true,
-        version = "Holdfast benchmarks 0.1.0",
+        resourceBundle = "dev.holdfast.bench.report.versions",
+        version = "Holdfast benchmarks ${bundle:Holdfast}",
         sortOptions = false,
         usageHelpAutoWidth = true,
         header = {"Benchmarks Holdfast against Redisson, Spring Integration, ShedLock and bare Lettuce.", ""},

@@ -37,7 +37,6 @@ import picocli.CommandLine.Option;
 @Command(
         name = "check",
         mixinStandardHelpOptions = true,
-        version = "Holdfast demo 0.1.0",
         sortOptions = false,
         usageHelpAutoWidth = true,
         header = {"Injects faults into real clients and servers, and checks the recorded history.", ""},
