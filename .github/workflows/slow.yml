@@ -11,7 +11,7 @@ permissions:
 
 jobs:
   tests:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 300
     env:
       MAVEN_ARGS: -B -ntp
@@ -31,6 +31,8 @@ jobs:
           - mvn surefire:test -Pfull -pl lock-core -Dtest=SimulationTest -Dholdfast.simulation.seeds=2400
           - tools/mutants/run
           - .ci/outside
+          - .ci/same-bytes
+          - tools/release/rehearse
           - mvn surefire:test -Pfull -pl redis-transport,lock-redis,counters -Dholdfast.redis.transport=redisson
           - mvn surefire:test -Pfull -pl redis-transport,lock-redis,counters -Dholdfast.redis.transport=jedis
           # What most applications on Spring Boot 3 have.
