@@ -57,6 +57,11 @@ public final class GrantExecutor implements Executor {
                 : callbacks;
     }
 
+    /** {@return whether a grant would have to wait for a worker now} */
+    public boolean isSaturated() {
+        return freeWorkers.availablePermits() == 0;
+    }
+
     @Override
     public void execute(Runnable continuation) {
         Grant grant = new Grant(continuation, time.nanos());
