@@ -322,6 +322,19 @@ class RedisRateFaultTest extends RealClients {
     }
 
     @Test
+    void aWholeBurstAfterTheKeyWasDeletedDoesNotReviveReturnedPermits() throws InterruptedException {
+        RedisServer server = shared();
+        RateLimiter limiter = limiter(server.uri(), HOURLY);
+        limiter.tryAcquire();
+        TakenPermits unused = limiter.take(1, Duration.ZERO).orElseThrow();
+        limiter.tryAcquire();
+        unused.giveBack();
+        server.command("DEL", KEY);
+        assertThat(limiter.tryAcquire(3).admitted()).isTrue();
+        assertThat(limiter.tryAcquire().admitted()).isFalse();
+    }
+
+    @Test
     void closingReturnsThePermitsOfThousandsOfWaiters() {
         RedisServer server = shared();
         var leaving = client(server.uri(), Duration.ofSeconds(60));
