@@ -71,29 +71,33 @@ record FreeTimes(long permits, List<Free> all) {
      * @param tail when everything is free
      */
     Choice choose(Span cost, Span capacity, Span tail) {
-        for (int first = 0; ; first++) {
-            Choice choice = from(first, cost, tail);
-            if (!isLess(plus(choice.begin(), capacity), choice.end())) return choice;
+        int first = 0;
+        int last = 0;
+        Span missing = cost;
+        while (true) {
+            Span begins = last < all.size() ? all.get(last).from : tail;
+            Span ends = plus(begins, missing);
+            if (last < all.size() && isLess(all.get(last).to, ends)) {
+                missing = minus(ends, all.get(last).to);
+                last++;
+            } else if (first < last && isLess(plus(all.get(first).from, capacity), ends)) {
+                missing = plus(missing, minus(all.get(first).to, all.get(first).from));
+                first++;
+            } else {
+                return take(first, last, new Free(begins, ends));
+            }
         }
     }
 
-    private Choice from(int first, Span cost, Span tail) {
-        List<Free> parts = new ArrayList<>();
+    /** Takes the times from {@code first} until before {@code last}, and a part of that one or of the tail. */
+    private Choice take(int first, int last, Free lastPart) {
+        List<Free> parts = new ArrayList<>(all.subList(first, last));
+        parts.add(lastPart);
         List<Free> left = new ArrayList<>(all.subList(0, first));
-        Span missing = cost;
-        for (int i = first; i < all.size(); i++) {
-            Free each = all.get(i);
-            Span ends = plus(each.from, missing);
-            if (!isLess(each.to, ends)) {
-                parts.add(new Free(each.from, ends));
-                if (isLess(ends, each.to)) left.add(new Free(ends, each.to));
-                left.addAll(all.subList(i + 1, all.size()));
-                return new Choice(parts, new FreeTimes(permits, left));
-            }
-            parts.add(each);
-            missing = minus(missing, minus(each.to, each.from));
+        if (last < all.size()) {
+            if (isLess(lastPart.to, all.get(last).to)) left.add(new Free(lastPart.to, all.get(last).to));
+            left.addAll(all.subList(last + 1, all.size()));
         }
-        parts.add(new Free(tail, plus(tail, missing)));
         return new Choice(parts, new FreeTimes(permits, left));
     }
 

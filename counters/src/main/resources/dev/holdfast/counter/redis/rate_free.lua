@@ -5,7 +5,7 @@
 --                    and parts of one; the oldest first, none touching the next; expires with the last
 -- ARGV[n]  not used
 --
--- returns  nothing; defines is_less, plus, less_by, as_state, free_times, keep_free
+-- returns  nothing; defines is_less, plus, less_by, as_state, stored_list, next_free, end_of, free_times, keep_free
 --
 -- A permit takes up a length of time equal to its cost, in one part or in several. All parts begin after the permit
 -- is used, and end within the capacity from then on. So the next caller can take a time that was given back, and no
@@ -31,36 +31,56 @@ local function as_state(now, time, pace)
   return string.format('%.0f:%.0f:%.0f:', now, time[1] - now, time[2]) .. pace
 end
 
--- The free times from now on, before the time from which all is free. None after a change of the pace, or if the
--- clock was set back.
-local function free_times(now, pace)
+-- The stored free times, unparsed. None after a change of the pace, or if the clock was set back.
+local function stored_list(now, pace)
   local kept = KEYS[2] and redis.pcall('GET', KEYS[2])
-  local free = {}
   if type(kept) ~= 'string' then
-    return free
+    return ''
   end
   local at, of = string.match(kept, '^(%d+):(%d+:%d+)')
-  if not at or at + 0 > now or of ~= pace then
-    return free
+  return at and at + 0 <= now and of == pace and kept or ''
+end
+
+-- Parses the next unexpired free time from a position in a list. Returns it, or nil, and the position after it.
+local function next_free(now, list, position)
+  local _, stop, from, part, to, rest = string.find(list, ' (%d+):(%d+):(%d+):(%d+)', position)
+  if not stop then
+    return nil, #list + 1
   end
-  for from, part, to, rest in string.gmatch(kept, ' (%d+):(%d+):(%d+):(%d+)') do
-    local begins, ends = {from + 0, part + 0}, {to + 0, rest + 0}
-    if begins[1] < now then
-      begins = {now, 0}
-    end
-    if is_less(begins, ends) then
-      free[#free + 1] = {begins, ends}
-    end
+  local begins, ends = {from + 0, part + 0}, {to + 0, rest + 0}
+  if begins[1] < now then
+    begins = {now, 0}
+  end
+  if is_less(begins, ends) then
+    return {begins, ends}, stop + 1
+  end
+  return next_free(now, list, stop + 1)
+end
+
+-- The end of a list's last free time, or nil. An entry has at most 68 characters.
+local function end_of(list)
+  local to, rest = string.match(list, ' %d+:%d+:(%d+):(%d+)$', -68)
+  return to and {to + 0, rest + 0}
+end
+
+-- The free times from now on, before the time from which all is free.
+local function free_times(now, pace)
+  local list, free = stored_list(now, pace), {}
+  local each, position = next_free(now, list, 1)
+  while each do
+    free[#free + 1] = each
+    each, position = next_free(now, list, position)
   end
   return free
 end
 
--- Stores the free times, a thousand at most; further ones are lost.
-local function keep_free(now, pace, free)
+-- Stores the free times, a thousand at most; further ones are lost. Appends the unparsed rest of their list.
+local function keep_free(now, pace, free, unparsed)
   if not KEYS[2] then
     return
   end
-  if not free[1] then
+  local ends = end_of(unparsed) or free[1] and free[#free][2]
+  if not ends then
     redis.pcall('DEL', KEYS[2])
     return
   end
@@ -69,6 +89,6 @@ local function keep_free(now, pace, free)
     local from, to = free[i][1], free[i][2]
     text[i + 1] = string.format('%.0f:%.0f:%.0f:%.0f', from[1], from[2], to[1], to[2])
   end
-  local ms = math.floor((free[#free][2][1] - now) / 1000) + 1
-  redis.pcall('SET', KEYS[2], table.concat(text, ' '), 'PX', string.format('%.0f', ms))
+  local ms = math.floor((ends[1] - now) / 1000) + 1
+  redis.pcall('SET', KEYS[2], table.concat(text, ' ') .. unparsed, 'PX', string.format('%.0f', ms))
 end
