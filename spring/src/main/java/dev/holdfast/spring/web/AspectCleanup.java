@@ -1,5 +1,7 @@
 package dev.holdfast.spring.web;
 
+import dev.holdfast.lock.internal.AsyncLog;
+import java.lang.System.Logger.Level;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.Method;
 import java.util.Set;
@@ -16,6 +18,9 @@ import org.springframework.aop.aspectj.AspectJPrecedenceInformation;
  * That is decided on the way out, because pointcuts may depend on arguments, and in XML the after advice may enclose the rest.
  */
 final class AspectCleanup {
+
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.spring");
+    private static final Set<String> REPORTED = ConcurrentHashMap.newKeySet();
 
     private final Set<String> enteredAspects = ConcurrentHashMap.newKeySet();
 
@@ -38,9 +43,24 @@ final class AspectCleanup {
             try {
                 return invocation.proceed();
             } finally {
-                if (enteredAspects.contains(aspect)) after.invoke(new Completed(invocation));
+                if (enteredAspects.contains(aspect)) cleanUp(aspect, after, invocation);
             }
         };
+    }
+
+    /** The advice may rely on what a replay skips. Its exception must replace neither the stored response nor a refusal. */
+    private static void cleanUp(String aspect, MethodInterceptor after, MethodInvocation invocation) throws Throwable {
+        try {
+            after.invoke(new Completed(invocation));
+        } catch (Exception e) {
+            if (REPORTED.add(aspect))
+                LOG.log(
+                        Level.WARNING,
+                        "@After advice of aspect " + aspect + " threw "
+                                + e.getClass().getName()
+                                + " on an @Idempotent replay, so its cleanup may be incomplete. It must not rely on the method,"
+                                + " @AfterReturning or @AfterThrowing, which a replay skips. Logged once for each aspect");
+        }
     }
 
     /** An invocation that has already proceeded. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alibaba.csp.sentinel.FakeSentinelAspect;
+import dev.holdfast.lock.testing.Logs;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +64,19 @@ class ReplayAdviceTest {
     void aRefusedReplayIsCleanedUpToo() {
         replay(advisedBy(new Binding(), new Login()), "pay", "stranger", true);
         assertThat(events).containsExactly("bind stranger", "unbind stranger");
+    }
+
+    @Test
+    void afterAdviceThatThrowsChangesNoOutcomeAndIsLoggedOnce() {
+        try (Logs logs = Logs.of("dev.holdfast.spring")) {
+            replay(advisedBy(new Binding()), "pay", "customer", true);
+            assertThat(logs.warnings()).isEmpty();
+            for (String handler : List.of("payLater", "pay")) {
+                replay(advisedBy(new Audit()), handler, "customer", true);
+                replay(advisedBy(new Audit(), new Login()), handler, "stranger", true);
+            }
+            assertThat(logs.warnings()).singleElement().asString().contains("Audit", "IndexOutOfBoundsException");
+        }
     }
 
     @Test
@@ -158,6 +172,33 @@ class ReplayAdviceTest {
         @After(PAY)
         void logout() {
             events.add("logout");
+        }
+    }
+
+    /** Relies on an outcome, which a replay does not have. */
+    @Aspect
+    class Audit {
+
+        private final List<String> outcomes = new ArrayList<>();
+
+        @Before(PAY)
+        void begin() {
+            outcomes.clear();
+        }
+
+        @AfterReturning(PAY)
+        void returned() {
+            outcomes.add("returned");
+        }
+
+        @AfterThrowing(PAY)
+        void threw() {
+            outcomes.add("threw");
+        }
+
+        @After(PAY)
+        void write() {
+            events.add(outcomes.get(0));
         }
     }
 
