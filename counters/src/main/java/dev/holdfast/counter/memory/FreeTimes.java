@@ -69,10 +69,11 @@ record FreeTimes(long permits, List<Free> all) {
      * The first times that are long enough together, and near enough to each other.
      *
      * @param tail when everything is free
+     * @param skipFirst whether to leave the first time alone
      */
-    Choice choose(Span cost, Span capacity, Span tail) {
-        int first = 0;
-        int last = 0;
+    Choice choose(Span cost, Span capacity, Span tail, boolean skipFirst) {
+        int first = skipFirst ? 1 : 0;
+        int last = first;
         Span missing = cost;
         while (true) {
             Span begins = last < all.size() ? all.get(last).from : tail;
@@ -99,6 +100,11 @@ record FreeTimes(long permits, List<Free> all) {
             left.addAll(all.subList(last + 1, all.size()));
         }
         return new Choice(parts, new FreeTimes(permits, left));
+    }
+
+    /** Whether the first time has begun and is shorter than the cost. Reusing it would fragment the list. */
+    boolean beginsWithRemnant(long now, Span cost) {
+        return !all.isEmpty() && all.get(0).from.micros() == now && isLess(all.get(0).to, plus(all.get(0).from, cost));
     }
 
     /** With a further free time, joined with those that it touches. */

@@ -335,6 +335,20 @@ class RedisRateFaultTest extends RealClients {
     }
 
     @Test
+    void reusingTheOldestPermitDoesNotFragmentTheList() throws InterruptedException {
+        RedisServer server = shared();
+        RateLimiter limiter = limiter(server.uri(), HOURLY.withBurst(100));
+        for (int i = 0; i < 50; i++) {
+            TakenPermits unused = limiter.take(1, Duration.ZERO).orElseThrow();
+            limiter.tryAcquire();
+            unused.giveBack();
+        }
+        assertThat(server.command("GET", KEY + "-returned").split(" ")).hasSizeLessThan(5);
+        for (int i = 0; i <= 50; i++)
+            assertThat(limiter.tryAcquire().admitted()).isEqualTo(i < 50);
+    }
+
+    @Test
     void closingReturnsThePermitsOfThousandsOfWaiters() {
         RedisServer server = shared();
         var leaving = client(server.uri(), Duration.ofSeconds(60));
