@@ -6,8 +6,6 @@ import org.jspecify.annotations.Nullable;
  * The store did not carry out the request, and certainly changed nothing: it could not be reached, or it refused. The
  * message says which. {@link #isTransient()} tells whether a retry may help. Compare {@link OutcomeUnknownException},
  * after which the request may have been carried out.
- *
- * <p>An asynchronous acquisition also fails with this exception if its grant is lost while it waits for a thread.
  */
 public final class BackendUnavailableException extends HoldfastException {
 

@@ -1,13 +1,12 @@
 package dev.holdfast.lock.engine;
 
-import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.internal.GrantExecutor;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
 /**
- * Runs the continuation of one asynchronous grant, which may have to wait for a thread of the {@link GrantExecutor}.
+ * Runs the continuation of one asynchronous acquisition, which may have to wait for a thread of the {@link GrantExecutor}.
  *
  * <p>Invariant: that wait costs time, never exclusion. A lease is queued only if the watchdog keeps it, and one that is lost in the
  * queue is not handed to the application. Thread-safe.
@@ -35,15 +34,8 @@ final class GrantDelivery implements Executor {
         executor.execute(continuation);
     }
 
+    /** Judged by the deadline: after a JVM pause, a worker may run before the timer that ends the hold. */
     boolean wasLostInQueue(Hold hold) {
-        return wasQueued && !hold.isHeld();
-    }
-
-    /** The failure of an acquisition whose hold was lost in the queue. The caller has to undo the hold. */
-    RuntimeException failure(Hold lost) {
-        if (services.isClosed()) return Services.closedException();
-        return BackendUnavailableException.transientFailure(
-                "the grant of " + lost.resource.subject() + " was lost while it waited for a callback thread",
-                lost.endedException());
+        return wasQueued && hold.remaining(services.time) == 0;
     }
 }

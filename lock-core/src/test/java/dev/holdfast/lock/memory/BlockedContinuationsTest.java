@@ -1,28 +1,22 @@
 package dev.holdfast.lock.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.Lease;
-import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.internal.BoundedExecutor;
-import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.ElectionLock;
 import dev.holdfast.lock.internal.GrantExecutor;
 import dev.holdfast.lock.serial.SerialExecutor;
-import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.testing.FaultyStore;
 import dev.holdfast.lock.testing.FaultyStore.Fault;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Phaser;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -36,11 +30,9 @@ class BlockedContinuationsTest {
 
     private final FaultyStore store = new FaultyStore(new InMemoryLeaseStore());
     private final Locks locks = Locks.builder(store).build();
-    private final CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
 
     @AfterEach
     void close() {
-        unblocked.complete(true);
         locks.close();
     }
 
@@ -94,57 +86,6 @@ class BlockedContinuationsTest {
         assertThat(queueOf(locks.lock("brief", brief)::acquireAsync)).isEqualTo(Queue.NONE);
         LeaseOptions ample = brief.withMaximumHold(Duration.ofMinutes(1));
         assertThat(queueOf(locks.lock("ample", ample)::acquireAsync)).isEqualTo(Queue.GRANTS);
-    }
-
-    /** The backlog is longer than the added threads can take within the test's timeout. */
-    private void blockTheQueue() {
-        Executor grants = GrantExecutor.forCaller(CallbackExecutors.DEFAULT);
-        for (int i = 0; i < 100_000; i++) grants.execute(unblocked::join);
-    }
-
-    @Test
-    void noWorkStartsUnderALeaseThatWasLostInTheQueue() throws InterruptedException {
-        LockLease read = locks.readWriteLock("table").readLock().acquire();
-        blockTheQueue();
-        var one = locks.lock("lock").acquireAsync().toCompletableFuture();
-        var several = locks.all("a", "b").acquireAsync().toCompletableFuture();
-        var upgrade = locks.readWriteLock("table").tryUpgradeAsync(read).toCompletableFuture();
-        var intact = locks.lock("intact").acquireAsync().toCompletableFuture();
-        assertThat(locks.inspector().forceRelease(Kind.LOCK, "lock", "operator"))
-                .isTrue();
-        assertThat(locks.inspector().forceRelease(Kind.LOCK, "b", "operator")).isTrue();
-        assertThat(locks.inspector().forceRelease(Kind.WRITE, "table", "operator"))
-                .isTrue();
-        unblocked.complete(true);
-
-        assertThatThrownBy(one::join).hasCauseInstanceOf(BackendUnavailableException.class);
-        assertThatThrownBy(several::join).hasCauseInstanceOf(BackendUnavailableException.class);
-        assertThatThrownBy(upgrade::join).hasCauseInstanceOf(LeaseLostException.class);
-        assertThat(intact.join().release()).isEqualTo(ReleaseOutcome.RELEASED);
-        assertThat(locks.lock("a").acquire().release()).isEqualTo(ReleaseOutcome.RELEASED);
-    }
-
-    @Test
-    void closingFailsAQueuedGrantLikeAWaitingCall() {
-        Locks closing = Locks.builder(store).patience(Duration.ofMillis(1)).build();
-        blockTheQueue();
-        var queued = closing.lock("lock").acquireAsync().toCompletableFuture();
-        closing.close();
-        unblocked.complete(true);
-        assertThatThrownBy(queued::join).hasCauseInstanceOf(IllegalStateException.class);
-    }
-
-    @Test
-    void aSerialTaskSurvivesALossInTheQueue() {
-        try (SerialExecutor serial = SerialExecutor.on(locks)) {
-            blockTheQueue();
-            var task = serial.submit("customer", Lease::isHeld).toCompletableFuture();
-            String name = locks.inspector().names(Kind.LOCK, "").findFirst().orElseThrow();
-            assertThat(locks.inspector().forceRelease(Kind.LOCK, name, "operator"))
-                    .isTrue();
-            unblocked.complete(true);
-            assertThat(task.join()).isTrue();
-        }
     }
 
     @Test

@@ -1,0 +1,185 @@
+package dev.holdfast.lock.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.holdfast.lock.Lease;
+import dev.holdfast.lock.LeaseLostException;
+import dev.holdfast.lock.LockLease;
+import dev.holdfast.lock.LockListener;
+import dev.holdfast.lock.Locks;
+import dev.holdfast.lock.ReleaseOutcome;
+import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.internal.CallbackExecutors;
+import dev.holdfast.lock.internal.GrantExecutor;
+import dev.holdfast.lock.serial.SerialExecutor;
+import dev.holdfast.lock.spi.Kind;
+import dev.holdfast.lock.testing.ClientClock;
+import dev.holdfast.lock.testing.VirtualTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What happens to a grant while it waits behind continuations that block. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class QueuedGrantTest {
+
+    private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+    private final LockListener listener = new LockListener() {
+        @Override
+        public void waiting(Subject subject) {
+            events.add("waiting for " + subject.name());
+        }
+
+        @Override
+        public void acquired(Subject subject, Lease lease, Duration waited, Arrival arrival) {
+            events.add("acquired " + subject.name() + " after " + waited.toSeconds() + " s");
+        }
+    };
+
+    private final VirtualTime time = new VirtualTime();
+    private final ClientClock clock = new ClientClock(time);
+    private final InMemoryLeaseStore store = new InMemoryLeaseStore(time);
+    private final Locks locks =
+            Locks.builder(store).time(clock).listener(listener).build();
+    private final Locks rival = Locks.builder(store).time(time).build();
+    private final CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
+
+    /** The backlog is longer than the added threads can take within the test's timeout. */
+    @BeforeEach
+    void blockTheQueue() {
+        Executor grants = GrantExecutor.forCaller(CallbackExecutors.DEFAULT);
+        for (int i = 0; i < 100_000; i++) grants.execute(unblocked::join);
+    }
+
+    @AfterEach
+    void close() {
+        unblocked.complete(true);
+        clock.resume();
+        locks.close();
+        rival.close();
+    }
+
+    private void revoke(Kind kind, String name) {
+        assertThat(rival.inspector().forceRelease(kind, name, "operator")).isTrue();
+    }
+
+    private LockLease loseToRival(String name) throws InterruptedException {
+        revoke(Kind.LOCK, name);
+        return rival.lock(name).acquire();
+    }
+
+    @Test
+    void aLostLeaseIsAcquiredAgain() {
+        var one = locks.lock("lock").tryAcquireAsync().toCompletableFuture();
+        var several = locks.all("a", "b").tryAcquireAsync().toCompletableFuture();
+        time.advance(Duration.ofSeconds(2));
+        revoke(Kind.LOCK, "lock");
+        revoke(Kind.LOCK, "b");
+        unblocked.complete(true);
+
+        assertThat(one.join().orElseThrow().release()).isEqualTo(ReleaseOutcome.RELEASED);
+        assertThat(several.join().orElseThrow().release()).isEqualTo(ReleaseOutcome.RELEASED);
+        assertThat(events)
+                .containsExactlyInAnyOrder("acquired lock after 2 s", "acquired a after 2 s", "acquired b after 2 s");
+    }
+
+    @Test
+    void theCallWaitsForANewHolder() throws InterruptedException {
+        var call = locks.lock("lock").acquireAsync().toCompletableFuture();
+        LockLease theirs = loseToRival("lock");
+        unblocked.complete(true);
+
+        assertThat(events.take()).isEqualTo("waiting for lock");
+        theirs.release();
+        try (LockLease ours = call.join()) {
+            assertThat(ours.fencingToken()).isGreaterThan(theirs.fencingToken());
+        }
+    }
+
+    @Test
+    void theTimeoutDoesNotStartAgain() throws InterruptedException {
+        var one = locks.lock("lock").tryAcquireAsync(Duration.ofSeconds(1)).toCompletableFuture();
+        var several = locks.all("a", "b").tryAcquireAsync(Duration.ofSeconds(1)).toCompletableFuture();
+        var theirs = List.of(loseToRival("lock"), loseToRival("b"));
+        time.advance(Duration.ofSeconds(2));
+        unblocked.complete(true);
+
+        assertThat(one.join()).isEmpty();
+        assertThat(several.join()).isEmpty();
+        assertThat(rival.lock("a").acquire().release()).isEqualTo(ReleaseOutcome.RELEASED);
+        theirs.forEach(Lease::close);
+    }
+
+    @Test
+    void cancellingEndsTheSecondWait() throws InterruptedException {
+        var one = locks.lock("lock").acquireAsync().toCompletableFuture();
+        var several = locks.all("a", "b").acquireAsync().toCompletableFuture();
+        var theirs = List.of(loseToRival("lock"), loseToRival("b"));
+        unblocked.complete(true);
+        assertThat(List.of(events.take(), events.take()))
+                .containsExactlyInAnyOrder("waiting for lock", "waiting for b");
+
+        one.cancel(false);
+        several.cancel(false);
+        theirs.forEach(Lease::close);
+        assertThat(rival.all("a", "b", "lock").acquire().release()).isEqualTo(ReleaseOutcome.RELEASED);
+        assertThat(events).isEmpty();
+    }
+
+    @Test
+    void aLeaseThatExpiredInAJvmPauseIsNotDelivered() throws InterruptedException {
+        var call = locks.lock("lock").tryAcquireAsync().toCompletableFuture();
+        clock.stall();
+        time.advance(Duration.ofMinutes(1));
+        LockLease theirs = rival.lock("lock").acquire();
+        unblocked.complete(true);
+
+        assertThat(call.join()).isEmpty();
+        theirs.release();
+    }
+
+    @Test
+    void aConversionFailsOnlyIfItsLeaseWasLost() throws InterruptedException {
+        var lost = locks.readWriteLock("lost");
+        var intact = locks.readWriteLock("intact");
+        var upgrade = lost.tryUpgradeAsync(lost.readLock().acquire()).toCompletableFuture();
+        var downgrade = intact.downgradeAsync(intact.writeLock().acquire()).toCompletableFuture();
+        revoke(Kind.WRITE, "lost");
+        unblocked.complete(true);
+
+        assertThatThrownBy(upgrade::join).hasCauseInstanceOf(LeaseLostException.class);
+        assertThat(downgrade.join().release()).isEqualTo(ReleaseOutcome.RELEASED);
+    }
+
+    @Test
+    void closingFailsAQueuedGrantLikeAWaitingCall() {
+        Locks closing = Locks.builder(new InMemoryLeaseStore())
+                .patience(Duration.ofMillis(1))
+                .build();
+        var one = closing.lock("lock").acquireAsync().toCompletableFuture();
+        var several = closing.all("a", "b").acquireAsync().toCompletableFuture();
+        closing.close();
+        unblocked.complete(true);
+
+        assertThatThrownBy(one::join).hasCauseInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(several::join).hasCauseInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void aSerialTaskSurvivesTheLoss() {
+        try (SerialExecutor serial = SerialExecutor.on(locks)) {
+            var task = serial.submit("customer", Lease::isHeld).toCompletableFuture();
+            revoke(Kind.LOCK, locks.inspector().names(Kind.LOCK, "").findFirst().orElseThrow());
+            unblocked.complete(true);
+            assertThat(task.join()).isTrue();
+        }
+    }
+}
