@@ -710,9 +710,33 @@
       <properties>
         <doclint>all,-missing</doclint>
         <maven.javadoc.failOnWarnings>true</maven.javadoc.failOnWarnings>
+        <holdfast.javadoc.directory>${project.build.directory}/reports/apidocs</holdfast.javadoc.directory>
       </properties>
       <build>
         <plugins>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>javadoc-licence</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>copy-resources</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${holdfast.javadoc.directory}/META-INF</outputDirectory>
+                  <resources>
+                    <resource>
+                      <directory>${maven.multiModuleProjectDirectory}</directory>
+                      <includes>
+                        <include>LICENSE</include>
+                      </includes>
+                    </resource>
+                  </resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <!-- A list of what each artifact needs at run time, for scanners. -->
             <groupId>org.cyclonedx</groupId>
