@@ -7,6 +7,7 @@ import dev.holdfast.lock.DistributedReadWriteLock;
 import dev.holdfast.lock.DistributedSemaphore;
 import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LockLease;
+import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.PermitLease;
 import dev.holdfast.lock.interleaving.Interleaved;
 import dev.holdfast.lock.interleaving.Schedule;
@@ -93,23 +94,22 @@ class ShareThreadsTest {
         Server server = new Server();
         DistributedReadWriteLock lock = server.client().readWriteLock("x");
         Schedule.Task converts = () -> {
-            LockLease read = lock.readLock().acquire();
-            server.hold(read, 0.1);
-            LockLease write = lock.tryUpgrade(read).orElse(null);
-            if (write == null) {
-                read.close();
-                return;
+            try (LockLease read = lock.readLock().acquire()) {
+                server.hold(read, 0.1);
+                try (LockLease write = lock.tryUpgrade(read).orElse(null)) {
+                    if (write == null) return;
+                    server.hold(write, 1);
+                    Schedule.pause();
+                    try (LockLease readAgain = lock.downgrade(write)) {
+                        server.hold(readAgain, 0.1);
+                    }
+                }
             }
-            server.hold(write, 1);
-            Schedule.pause();
-            LockLease readAgain = lock.downgrade(write);
-            server.hold(readAgain, 0.1);
-            readAgain.close();
         };
         Schedule.Task tries = () -> {
             try {
                 converts.run();
-            } catch (LeaseLostException e) {
+            } catch (LeaseLostException | OutcomeUnknownException e) {
                 // A schedule may pause a thread for longer than its lease.
                 if (server.time.elapsedNanos()
                         < lock.writeLock().options().duration().toNanos() / 2) throw e;
