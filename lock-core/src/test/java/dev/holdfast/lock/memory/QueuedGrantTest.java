@@ -15,6 +15,9 @@ import dev.holdfast.lock.internal.GrantExecutor;
 import dev.holdfast.lock.serial.SerialExecutor;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.testing.ClientClock;
+import dev.holdfast.lock.testing.FaultyStore;
+import dev.holdfast.lock.testing.FaultyStore.Fault;
+import dev.holdfast.lock.testing.FaultyStore.Verb;
 import dev.holdfast.lock.testing.VirtualTime;
 import java.time.Duration;
 import java.util.List;
@@ -47,8 +50,9 @@ class QueuedGrantTest {
     private final VirtualTime time = new VirtualTime();
     private final ClientClock clock = new ClientClock(time);
     private final InMemoryLeaseStore store = new InMemoryLeaseStore(time);
+    private final FaultyStore connection = new FaultyStore(store);
     private final Locks locks =
-            Locks.builder(store).time(clock).listener(listener).build();
+            Locks.builder(connection).time(clock).listener(listener).build();
     private final Locks rival = Locks.builder(store).time(time).build();
     private final CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
 
@@ -116,6 +120,28 @@ class QueuedGrantTest {
         assertThat(several.join()).isEmpty();
         assertThat(rival.lock("a").acquire().release()).isEqualTo(ReleaseOutcome.RELEASED);
         theirs.forEach(Lease::close);
+    }
+
+    @Test
+    void aCallFromBeforeALongOutageDoesNotFailFast() throws InterruptedException {
+        var call = locks.lock("lock").acquireAsync().toCompletableFuture();
+        connection.fault(Fault.REFUSED);
+        for (int second = 0; second < 40; second++) {
+            locks.lock("other:" + second).tryAcquireAsync().thenAccept(lease -> lease.ifPresent(Lease::close));
+            time.advance(Duration.ofSeconds(1));
+        }
+        int sent = connection.count(Verb.ACQUIRE);
+        unblocked.complete(true);
+        while (connection.count(Verb.ACQUIRE) == sent) Thread.sleep(1);
+
+        connection.fault(Fault.NONE);
+        while (!call.isDone()) {
+            time.advance(Duration.ofMillis(1));
+            Thread.sleep(1);
+        }
+        assertThat(call.join().release()).isEqualTo(ReleaseOutcome.RELEASED);
+        // Runs the pending retries, which close() would wait for.
+        time.advance(Duration.ofSeconds(10));
     }
 
     @Test
