@@ -25,6 +25,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -80,6 +82,20 @@ class QueuedGrantTest {
         return rival.lock(name).acquire();
     }
 
+    private long requestsFor(String name) {
+        return connection.calls().stream()
+                .filter(call -> call.verb() == Verb.ACQUIRE && call.name().equals(name))
+                .count();
+    }
+
+    /** The queue's workers are real threads, so virtual time must not run ahead of them. */
+    private void advanceUntil(BooleanSupplier condition) throws InterruptedException {
+        while (!condition.getAsBoolean()) {
+            time.advance(Duration.ofMillis(1));
+            Thread.sleep(1);
+        }
+    }
+
     @Test
     void aLostLeaseIsAcquiredAgain() {
         var one = locks.lock("lock").tryAcquireAsync().toCompletableFuture();
@@ -130,15 +146,12 @@ class QueuedGrantTest {
             locks.lock("other:" + second).tryAcquireAsync().thenAccept(lease -> lease.ifPresent(Lease::close));
             time.advance(Duration.ofSeconds(1));
         }
-        int sent = connection.count(Verb.ACQUIRE);
         unblocked.complete(true);
-        while (connection.count(Verb.ACQUIRE) == sent) Thread.sleep(1);
-
+        // The third request shows that the second was refused.
+        advanceUntil(() -> call.isDone() || requestsFor("lock") >= 3);
         connection.fault(Fault.NONE);
-        while (!call.isDone()) {
-            time.advance(Duration.ofMillis(1));
-            Thread.sleep(1);
-        }
+        advanceUntil(call::isDone);
+
         assertThat(call.join().release()).isEqualTo(ReleaseOutcome.RELEASED);
         // Runs the pending retries, which close() would wait for.
         time.advance(Duration.ofSeconds(10));
@@ -173,7 +186,21 @@ class QueuedGrantTest {
     }
 
     @Test
-    void aConversionFailsOnlyIfItsLeaseWasLost() throws InterruptedException {
+    void aWallClockStepBeyondTheLeaseCountsAsASuspend() throws InterruptedException {
+        var table = locks.readWriteLock("table");
+        var upgrade = table.tryUpgradeAsync(table.readLock().acquire()).toCompletableFuture();
+        var call = locks.lock("lock").acquireAsync().toCompletableFuture();
+        clock.jumpWall(Duration.ofMinutes(1));
+        unblocked.complete(true);
+
+        try (LockLease lease = call.join()) {
+            assertThat(lease.isHeld()).isTrue();
+        }
+        assertThatThrownBy(upgrade::join).hasCauseInstanceOf(LeaseLostException.class);
+    }
+
+    @Test
+    void aConversionFailsIfItsLeaseWasLost() throws InterruptedException {
         var lost = locks.readWriteLock("lost");
         var intact = locks.readWriteLock("intact");
         var upgrade = lost.tryUpgradeAsync(lost.readLock().acquire()).toCompletableFuture();
@@ -200,12 +227,16 @@ class QueuedGrantTest {
     }
 
     @Test
-    void aSerialTaskSurvivesTheLoss() {
+    void serialTasksKeepTheirOrder() {
         try (SerialExecutor serial = SerialExecutor.on(locks)) {
-            var task = serial.submit("customer", Lease::isHeld).toCompletableFuture();
+            AtomicInteger runs = new AtomicInteger();
+            var first = serial.submit("customer", lease -> lease.isHeld() ? runs.incrementAndGet() : 0)
+                    .toCompletableFuture();
+            var second =
+                    serial.submit("customer", lease -> runs.incrementAndGet()).toCompletableFuture();
             revoke(Kind.LOCK, locks.inspector().names(Kind.LOCK, "").findFirst().orElseThrow());
             unblocked.complete(true);
-            assertThat(task.join()).isTrue();
+            assertThat(List.of(first.join(), second.join())).containsExactly(1, 2);
         }
     }
 }
