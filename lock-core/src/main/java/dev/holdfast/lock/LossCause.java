@@ -4,7 +4,7 @@ package dev.holdfast.lock;
 public enum LossCause {
     /** The lease was not renewed in time: the store was unreachable, the process was paused, or renewal had ended. */
     EXPIRED,
-    /** The store reported another holder, or none: it had lost its data, or the key was removed. */
+    /** The store reported another holder, or none: it had lost its data, the key was removed, or a later holder has reclaimed it. */
     REFUSED,
     /**
      * Somebody took the lease away with {@link dev.holdfast.lock.inspect.Inspector#forceRelease}. If the message about

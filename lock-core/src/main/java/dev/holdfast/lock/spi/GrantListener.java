@@ -81,7 +81,7 @@ public interface GrantListener {
      *
      * @param name the name that was taken away
      * @param owner an owner of this client
-     * @param by who did it, as given in the request
+     * @param by who did it, as given in the request; empty if a later holder has reclaimed the name after a failover
      */
     default void revoked(String name, OwnerId owner, String by) {}
 

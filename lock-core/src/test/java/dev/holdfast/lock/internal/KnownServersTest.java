@@ -32,7 +32,7 @@ class KnownServersTest {
     @Test
     void theWaitBeginsOnlyWhenTheServerAcceptsWrites() {
         find("a");
-        servers.found(identity("b"), false, servers.snapshot());
+        servers.found(identity("b"), Shard.NONE, false, servers.snapshot());
         time.advance(PERIOD);
         find("b");
         assertThat(waitAt("b")).isEqualTo(PERIOD);
@@ -44,7 +44,7 @@ class KnownServersTest {
         find("a");
         Map<String, Server> old = servers.snapshot();
         find("c");
-        assertThat(servers.found(identity("b"), true, old)).isFalse();
+        assertThat(servers.found(identity("b"), Shard.NONE, true, old)).isFalse();
         assertThat(waitAt("c")).isEqualTo(PERIOD);
     }
 
@@ -76,13 +76,13 @@ class KnownServersTest {
     void aNodeThatHasJoinedTheClusterStartsAWaitOnlyIfItMayJustHaveRestarted(int uptime) {
         find("a");
         servers.surveyed();
-        servers.found(new Identity("b", "b", "node", false, Duration.ofSeconds(uptime)), true, servers.snapshot());
+        servers.found(new Identity("b", "b", "node", false, Duration.ofSeconds(uptime)), Shard.NONE, true, servers.snapshot());
         assertThat(waitAt("b")).isEqualTo(PERIOD.minusSeconds(uptime));
         assertThat(servers.epoch()).isZero();
     }
 
     private void find(String id) {
-        servers.found(identity(id), true, servers.snapshot());
+        servers.found(identity(id), Shard.NONE, true, servers.snapshot());
     }
 
     private static Identity identity(String id) {

@@ -1,5 +1,6 @@
 package dev.holdfast.lock.simulation;
 
+import dev.holdfast.lock.internal.Shard;
 import dev.holdfast.lock.internal.GraceWait;
 import dev.holdfast.lock.internal.KnownServers;
 import dev.holdfast.lock.internal.KnownServers.Identity;
@@ -64,7 +65,7 @@ final class GraceStore implements ReclaimingStore {
                 })
                 .thenApply(reply -> {
                     if (reply.result != null) return reply.result;
-                    if (servers.found(reply.server, true, snapshot)) client.foundServer();
+                    if (servers.found(reply.server, Shard.NONE, true, snapshot)) client.foundServer();
                     if (!servers.isEnabled()) run.fail(client + " has switched its grace period off");
                     throw servers.refusal(reply.server.id());
                 });
@@ -90,6 +91,11 @@ final class GraceStore implements ReclaimingStore {
     @Override
     public KnownServers servers() {
         return servers;
+    }
+
+    @Override
+    public void survey() {
+        probe();
     }
 
     @Override

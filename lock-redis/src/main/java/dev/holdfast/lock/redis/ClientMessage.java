@@ -25,6 +25,9 @@ record ClientMessage(String name, OwnerId owner, long number) {
     private static final String WANTED = "wanted ";
     private static final String IN_USE = "used ";
 
+    /** The author of a revocation by a reclaim. No forced release has it, because URL encoding leaves letters alone. */
+    private static final String BY_RECLAIM = "%66ailover";
+
     private static final System.Logger LOG = AsyncLog.of("dev.holdfast.lock.redis");
 
     /** No claim is longer than that. */
@@ -81,7 +84,7 @@ record ClientMessage(String name, OwnerId owner, long number) {
         String[] parts = message.split(" ", 4);
         try {
             if (parts.length != 4) throw new IllegalArgumentException("not a revocation of four parts");
-            String by = URLDecoder.decode(parts[2], StandardCharsets.UTF_8);
+            String by = parts[2].equals(BY_RECLAIM) ? "" : URLDecoder.decode(parts[2], StandardCharsets.UTF_8);
             return new Revocation(Keys.nameOf(parts[3]), OwnerId.parse(parts[1]), by);
         } catch (IllegalArgumentException e) {
             return ignored();

@@ -24,7 +24,7 @@ local function in_full(at, owner, lease, queue)
     --+ lock_leave.lua
   end
   local keys = {unpack(KEYS, at + 1, at + stride)}
-  local answer = lease == '' and leave(keys, {owner, ''}) or acquire(keys, {owner, lease, queue, ''})
+  local answer = lease == '' and leave(keys, {owner, '', grants = ARGV.grants}) or acquire(keys, {owner, lease, queue, ''})
   if type(answer) == 'string' then
     return answer
   end

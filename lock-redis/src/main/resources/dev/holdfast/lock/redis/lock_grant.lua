@@ -5,7 +5,7 @@
 -- KEYS[2]  fence
 -- KEYS[3]  queue
 -- KEYS[4]  asked    see waiter_asked.lua; only where PUBSUB does not count every subscriber there is
--- ARGV     none of its own
+-- ARGV     none of its own; ARGV.grants is 0 during a grace period, when the lock is freed and the waiters stay queued
 --
 -- returns  nothing; defines join, quit, clock_now, tell_next, grant_head, drop_dead
 --
@@ -63,7 +63,7 @@ local function grant_head(me, lease, at, asked)
   asked = asked or (not at and KEYS[4])
   local channels = string.match(lock, '^[^{]*') .. 'client:'
   local clock
-  for _ = 1, 100 do
+  for _ = 1, ARGV.grants or 100 do
     local head = redis.call('ZPOPMIN', queue)[1]
     if not head then break end
     move_up(lock, queue)

@@ -1,5 +1,5 @@
 -- lock_reclaim.lua: behind server_check.lua; restores the grants of locks that this server has lost, each for itself.
---+ lock_extend.lua message_send.lua
+--+ lock_extend.lua holder_displace.lua
 --
 -- KEYS[1]  lock     see lock_mint.lua; of the first name, and so on: three keys for each name
 -- KEYS[2]  fence
@@ -28,9 +28,7 @@ local function reclaim(at, owner, ttl, grant, last, confirmed_in)
     redis.call('ZREM', KEYS[at + 3], owner)
     redis.call('SET', fence_key, last, 'PX', '172800000')
     redis.call('SET', lock, owner, 'PX', ttl)
-    if holder then
-      send(string.match(lock, '^[^{]*') .. 'client:' .. string.match(holder, '^[^:]*'), 'revoked ' .. holder .. ' failover ' .. lock)
-    end
+    if holder then displace(lock, holder) end
   end
   return holder and 3 or 2
 end

@@ -84,7 +84,7 @@ class RedisAclTest {
             // Preludes are part of other scripts.
             boolean isPrelude = Files.readString(file).contains("-- returns  nothing; defines");
             // RedisGraceTest runs these with the documented permissions.
-            if (name.matches(".*_(probe|reclaim|vacate)\\.lua")) continue;
+            if (name.matches(".*_(probe|reclaim|unwaited)\\.lua")) continue;
             // Their keys are the application's: RedisPlainLockTest checks their permissions.
             if (!isPrelude && !name.startsWith("plain_")) assertThat(used).contains(name);
         }

@@ -122,9 +122,10 @@ final class NodeTable {
             Address owner = topology.owners()[slot];
             bySlot.set(slot, owner == null ? null : byAddress.get(owner));
         }
-        // A promoted replica is a new server, although no connection was reopened.
-        if (!owners.containsAll(primaries)) activity.reconnected();
+        boolean hasLostPrimary = !owners.containsAll(primaries);
         primaries = owners;
+        // A promoted replica is a new server, although no connection was reopened.
+        if (hasLostPrimary) activity.reconnected();
         members = topology.members();
         owners.forEach(Node::open);
         long now = time.nanos();
