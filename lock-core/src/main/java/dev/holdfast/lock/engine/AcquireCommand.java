@@ -2,6 +2,7 @@ package dev.holdfast.lock.engine;
 
 import dev.holdfast.lock.internal.AskedAt;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.ReclaimingStore;
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.spi.Reply;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param queue whether the owner joins the queue if the name is busy
  * @param queuedSince the arrival time that decides its position
  * @param mayHold whether an earlier request of the owner may have been granted
+ * @param skipsPause whether it is sent although the pause after a promotion lasts
  */
 record AcquireCommand(
         String name,
@@ -33,6 +35,7 @@ record AcquireCommand(
         boolean queue,
         long queuedSince,
         boolean mayHold,
+        boolean skipsPause,
         AskedAt sent) {
 
     private static final int MAX_NESTED_REPLIES = 100;
@@ -69,7 +72,8 @@ record AcquireCommand(
     }
 
     private CompletionStage<Reply> request(Services services, long now) {
-        LeaseStore store = services.store;
+        LeaseStore store =
+                skipsPause && services.store instanceof ReclaimingStore view ? view.unchecked() : services.store;
         Duration waited = Duration.ofNanos(Math.max(0, now - queuedSince));
         if (yielding != null) {
             // A plain lock has no queue. It stays free for a time that depends on the turn.

@@ -14,6 +14,13 @@ final class SlotOwners {
 
     private final Map<String, BitSet> byNode = new HashMap<>();
 
+    /** Empty if no node has reported the slot. */
+    String ownerOf(int slot) {
+        for (Map.Entry<String, BitSet> each : byNode.entrySet())
+            if (each.getValue().get(slot)) return each.getKey();
+        return "";
+    }
+
     /** The nodes that had any of these slots. */
     List<String> ownersOf(BitSet slots) {
         return byNode.keySet().stream()

@@ -2,6 +2,7 @@ package dev.holdfast.lock.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.holdfast.lock.internal.KnownServers.History;
 import dev.holdfast.lock.internal.KnownServers.Identity;
 import dev.holdfast.lock.internal.KnownServers.Server;
 import dev.holdfast.lock.testing.VirtualTime;
@@ -17,7 +18,7 @@ class KnownServersTest {
     private static final Duration PERIOD = Duration.ofSeconds(5);
 
     private final VirtualTime time = new VirtualTime();
-    private final KnownServers servers = new KnownServers(PERIOD, time);
+    private final KnownServers servers = new KnownServers(GracePolicy.explicit(PERIOD), time);
 
     @Test
     void aNewClientWaitsForThePeriodMinusTheUptimeAndAtAnotherServerForAllOfIt() {
@@ -76,7 +77,11 @@ class KnownServersTest {
     void aNodeThatHasJoinedTheClusterStartsAWaitOnlyIfItMayJustHaveRestarted(int uptime) {
         find("a");
         servers.surveyed();
-        servers.found(new Identity("b", "b", "node", false, Duration.ofSeconds(uptime)), Shard.NONE, true, servers.snapshot());
+        servers.found(
+                new Identity("b", "b", "node", History.NONE, Duration.ofSeconds(uptime), false),
+                Shard.NONE,
+                true,
+                servers.snapshot());
         assertThat(waitAt("b")).isEqualTo(PERIOD.minusSeconds(uptime));
         assertThat(servers.epoch()).isZero();
     }
@@ -86,7 +91,7 @@ class KnownServersTest {
     }
 
     private static Identity identity(String id) {
-        return new Identity(id, id, "", false, Duration.ofSeconds(2));
+        return new Identity(id, id, "", History.NONE, Duration.ofSeconds(2), false);
     }
 
     private Duration waitAt(String id) {

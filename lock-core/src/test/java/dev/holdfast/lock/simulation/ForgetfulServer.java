@@ -1,5 +1,6 @@
 package dev.holdfast.lock.simulation;
 
+import dev.holdfast.lock.internal.KnownServers.History;
 import dev.holdfast.lock.internal.KnownServers.Identity;
 import dev.holdfast.lock.internal.ReclaimingStore.Outcome;
 import dev.holdfast.lock.internal.ReclaimingStore.Reclaim;
@@ -55,7 +56,8 @@ final class ForgetfulServer {
     }
 
     Identity identity() {
-        return new Identity("s" + process, "s" + process, "", false, Duration.ofMillis(run.millisSinceFailover()));
+        return new Identity(
+                "s" + process, "s" + process, "", History.NONE, Duration.ofMillis(run.millisSinceFailover()), true);
     }
 
     void restartEmpty() {

@@ -1,15 +1,18 @@
 package dev.holdfast.lock.simulation;
 
-import dev.holdfast.lock.internal.Shard;
+import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.internal.GracePolicy;
 import dev.holdfast.lock.internal.GraceWait;
 import dev.holdfast.lock.internal.KnownServers;
 import dev.holdfast.lock.internal.KnownServers.Identity;
 import dev.holdfast.lock.internal.KnownServers.Server;
 import dev.holdfast.lock.internal.ReclaimingStore;
+import dev.holdfast.lock.internal.Shard;
 import dev.holdfast.lock.memory.InMemoryLeaseStore;
 import dev.holdfast.lock.spi.GrantListener;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.LeaseInspector;
+import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.spi.Permits;
 import dev.holdfast.lock.spi.Reply;
@@ -22,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** One client's view of the {@link ForgetfulServer}. It uses the real {@link KnownServers} as the Redis store does. */
 final class GraceStore implements ReclaimingStore {
@@ -46,7 +50,7 @@ final class GraceStore implements ReclaimingStore {
         this.run = run;
         this.client = client;
         this.server = run.server;
-        this.servers = new KnownServers(GraceSimulation.PERIOD, client.clock);
+        this.servers = new KnownServers(GracePolicy.explicit(GraceSimulation.PERIOD), client.clock);
     }
 
     private <T> CompletableFuture<T> checked(String what, boolean mayGrant, IntFunction<T> inEpoch) {
@@ -94,13 +98,19 @@ final class GraceStore implements ReclaimingStore {
     }
 
     @Override
-    public void survey() {
-        probe();
+    public boolean probe(Stream<Subject> held) {
+        survey();
+        return true;
+    }
+
+    @Override
+    public LeaseStore unchecked() {
+        throw notModelled();
     }
 
     @Override
     @SuppressWarnings("FutureReturnValueIgnored") // the next probe repeats a failed one
-    public void probe() {
+    public void survey() {
         checked("probe", false, epoch -> true).whenComplete((done, failure) -> servers.surveyed());
     }
 

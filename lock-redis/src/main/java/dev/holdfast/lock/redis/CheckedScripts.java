@@ -1,5 +1,6 @@
 package dev.holdfast.lock.redis;
 
+import dev.holdfast.lock.internal.GracePolicy;
 import dev.holdfast.redis.Script;
 import java.util.Map;
 import java.util.Set;
@@ -26,7 +27,11 @@ final class CheckedScripts {
             LockScripts.CLIENTS,
             LockScripts.TELL);
 
-    private static final Set<Script> RELEASES = Set.of(LockScripts.LEAVE, LockScripts.LEAVE_ALL, LockScripts.LEAVE_SHARE);
+    private static final Set<Script> RELEASES =
+            Set.of(LockScripts.LEAVE, LockScripts.LEAVE_ALL, LockScripts.LEAVE_SHARE);
+
+    /** What an operator does, and the default policy does not delay. */
+    private static final Set<Script> ORDERS = Set.of(LockScripts.REVOKE, LockScripts.REVOKE_SHARE, LockScripts.RESIZE);
 
     private static final Map<Script, Script> CHECKED = new ConcurrentHashMap<>();
 
@@ -37,8 +42,8 @@ final class CheckedScripts {
     }
 
     /** Whether the script is stopped during the wait. The others run, and grant to nobody. */
-    static boolean waits(Script script) {
-        return !script.isRenewal() && !RELEASES.contains(script);
+    static boolean waits(Script script, GracePolicy policy) {
+        return !script.isRenewal() && !RELEASES.contains(script) && !(policy.isDefault() && ORDERS.contains(script));
     }
 
     /** The script behind the check. */

@@ -1,15 +1,25 @@
 package dev.holdfast.lock.redis;
 
+import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.KnownServers;
 import dev.holdfast.lock.internal.KnownServers.Server;
 import dev.holdfast.lock.redis.ServerReport.Writes;
+import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.Script;
+import dev.holdfast.redis.Slots;
 import dev.holdfast.redis.internal.ErrorReply;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /** Looks for a change of server where no request does. After a failure the next request or probe identifies it. Thread-safe. */
 @SuppressWarnings("FutureReturnValueIgnored") // the callbacks handle both outcomes
@@ -17,16 +27,25 @@ final class ServerProbes {
 
     private static final Script PROBE = CheckedScripts.load("server_probe.lua");
 
+    /** Passes the pause of a Sentinel's new primary, so that the two pauses overlap. */
+    private static final Script URGENT_PROBE = PROBE.asRenewal();
+
+    private static final long BETWEEN_DISPELS = Duration.ofSeconds(1).toNanos();
+
     private final RedisLeaseStore store;
     private final KnownServers servers;
+    private final TimeSource time;
+    private final AtomicLong nextDispel;
     private volatile boolean hasReply;
 
     /** Whether only a request with keys can show that a server accepts writes, so that probing it again is useless. */
     private volatile boolean isInconclusive;
 
-    ServerProbes(RedisLeaseStore store, KnownServers servers) {
+    ServerProbes(RedisLeaseStore store, KnownServers servers, TimeSource time) {
         this.store = store;
         this.servers = servers;
+        this.time = time;
+        this.nextDispel = new AtomicLong(time.nanos());
     }
 
     /** Has every primary report, also a known one: its slots may have changed. */
@@ -34,38 +53,97 @@ final class ServerProbes {
         probeAll(servers.snapshot(), "");
     }
 
+    /** A request has succeeded, so the primaries may be identifiable again. */
+    void dispelDoubts() {
+        long now = time.nanos();
+        long due = nextDispel.get();
+        if (now - due >= 0 && nextDispel.compareAndSet(due, now + BETWEEN_DISPELS)) probeAll();
+    }
+
     void probeAll() {
         Map<String, Server> known = servers.snapshot();
         StringBuilder listed = new StringBuilder();
-        for (Server server : known.values())
-            if (server.isServing() || isInconclusive)
-                listed.append(server.identity().id()).append("=0 ");
+        for (Server server : known.values()) if (server.isServing() || isInconclusive) listed.append(entry(server));
         probeAll(known, listed.toString());
     }
 
     private void probeAll(Map<String, Server> known, String listed) {
-        CompletableFuture<?>[] replies = store.nodes().stream()
-                .map(node -> probe(node, known, listed))
-                .toArray(CompletableFuture<?>[]::new);
-        CompletableFuture.allOf(replies).whenComplete((done, failure) -> servers.surveyed());
-    }
-
-    private CompletableFuture<?> probe(RedisTransport node, Map<String, Server> known, String listed) {
-        return Futures.ask(() -> store.runAt(node, PROBE, List.of(listed))).whenComplete((reply, failure) -> {
-            if (failure == null) record(reply, known);
-            // Later an unknown error is more likely a proxy's word for an outage.
-            else if (!hasReply && ErrorReply.rejectsCommand(failure))
-                servers.disable("Redis refuses the script without keys that identifies it, as ElastiCache Serverless does");
+        Runnable allIdentified = servers.beginProbes();
+        List<CompletableFuture<Boolean>> replies =
+                store.nodes().stream().map(node -> probe(node, known, listed)).toList();
+        CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new)).whenComplete((done, failure) -> {
+            servers.surveyed();
+            if (failure == null && replies.stream().allMatch(CompletableFuture::join)) allIdentified.run();
+            else servers.doubt();
         });
     }
 
-    private void record(List<String> reply, Map<String, Server> sentWith) {
-        hasReply = true;
+    /** Completes with whether the primary is identified and serving. */
+    private CompletableFuture<Boolean> probe(RedisTransport node, Map<String, Server> known, String listed) {
+        return Futures.ask(() -> store.runAt(node, script(), List.of(listed))).handle((reply, failure) -> {
+            if (failure == null) {
+                hasReply = true;
+                return record(reply, known);
+            }
+            // After a first reply, an unknown error is more likely a proxy's word for an outage.
+            if (!hasReply && ErrorReply.rejectsCommand(failure))
+                servers.disable(
+                        "Redis refuses the script without keys that identifies it, as ElastiCache Serverless does");
+            return false;
+        });
+    }
+
+    /** See {@link dev.holdfast.lock.internal.ReclaimingStore#probe}. */
+    boolean probe(Stream<Subject> held) {
+        if (!servers.policy().isDefault()) {
+            probeAll();
+            return true;
+        }
+        List<Subject> candidates = new ArrayList<>(
+                held.limit(store.server().cluster() ? Long.MAX_VALUE : 1).toList());
+        // A slot may have moved since its node has reported. A name in it shows that when its turn comes.
+        Collections.shuffle(candidates);
+        Set<String> probed = new HashSet<>();
+        for (Subject subject : candidates) {
+            String key = KeyLayout.of(subject.kind()).heldKeys(subject.name()).get(0);
+            Server server = servers.serverOf(Slots.of(key));
+            String listed = server == null || !server.isServing() ? "" : entry(server);
+            if ((server == null || server.identity().hasReplicas()) && probed.add(listed)) probeShard(key, listed);
+        }
+        return !probed.isEmpty();
+    }
+
+    private void probeShard(String key, String listed) {
+        Map<String, Server> known = servers.snapshot();
+        Futures.ask(() -> store.runAlone(script(), List.of(key), List.of(listed)))
+                .whenComplete((reply, failure) -> {
+                    if (failure == null) record(reply, known);
+                    else servers.doubt();
+                });
+    }
+
+    /** On a cluster it is the probe's timeout that reveals a primary that hangs. */
+    private Script script() {
+        return servers.policy().isDefault() && !store.server().cluster() ? URGENT_PROBE : PROBE;
+    }
+
+    private static String entry(Server server) {
+        return server.identity().id() + "=0 ";
+    }
+
+    private boolean record(List<String> reply, Map<String, Server> sentWith) {
         ServerReport report = ServerReport.of(reply);
-        if (report == null || report.isEmptyNode()) return;
+        if (report == null) return true;
+        if (report.isEmptyNode()) return false;
         // From 7.0 on, a server that refuses writes also refuses the probe.
         Writes writes = report.writes() == Writes.LIMITED && store.server().shebang() ? Writes.YES : report.writes();
         isInconclusive = writes == Writes.LIMITED || writes == Writes.HIDDEN;
-        servers.found(report.identity(), report.shard(), writes == Writes.YES, sentWith);
+        // The default would rather pause too early than hours after the promotion.
+        boolean isServing = servers.policy().isDefault() ? writes != Writes.NO : writes == Writes.YES;
+        servers.found(report.identity(), report.shard(), isServing, sentWith);
+        Server known = servers.snapshot().get(report.identity().node());
+        return known != null
+                && known.isServing()
+                && known.identity().id().equals(report.identity().id());
     }
 }

@@ -1,5 +1,6 @@
 package dev.holdfast.lock.redis;
 
+import dev.holdfast.lock.internal.KnownServers.History;
 import dev.holdfast.lock.internal.KnownServers.Identity;
 import dev.holdfast.lock.internal.Shard;
 import dev.holdfast.redis.Slots;
@@ -31,16 +32,15 @@ record ServerReport(Identity identity, Shard shard, Writes writes) {
         // Redis subtracts whole seconds, so it may report 1 right after its start.
         Duration uptime = Duration.ofSeconds(Math.max(0, Long.parseLong(reply.get(5)) - 1));
         return new ServerReport(
-                new Identity(reply.get(1), reply.get(2), reply.get(3), !reply.get(4).equals("none"), uptime),
-                reply.get(9).isEmpty()
-                        ? Shard.NONE
-                        : new Shard(slots(reply.get(8)), Set.copyOf(words(reply.get(9)))),
-                switch (reply.get(7)) {
-                    case "yes" -> Writes.YES;
-                    case "no" -> Writes.NO;
-                    case "limited" -> Writes.LIMITED;
-                    default -> Writes.HIDDEN;
-                });
+                new Identity(
+                        reply.get(1),
+                        reply.get(2),
+                        reply.get(3),
+                        History.valueOf(reply.get(4)),
+                        uptime,
+                        reply.get(6).equals("1")),
+                reply.get(9).isEmpty() ? Shard.NONE : new Shard(slots(reply.get(8)), Set.copyOf(words(reply.get(9)))),
+                Writes.valueOf(reply.get(7)));
     }
 
     /** Whether this is a cluster node that has not been given its slots yet, so that nothing shows whom it replaces. */
