@@ -2,14 +2,17 @@ package dev.holdfast.lock.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.ReleaseOutcome;
+import dev.holdfast.lock.engine.Servers;
 import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.testing.ClientLibrary;
 import dev.holdfast.redis.testing.ClusterServers;
+import dev.holdfast.redis.testing.RecordingTransport;
 import dev.holdfast.redis.testing.RedisServer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,6 +90,67 @@ class ClusterGraceTest extends GraceFixture {
         cluster.kill(added);
         cluster.restart(added);
         assertWaits(idle, NAME);
+    }
+
+    @Test
+    void aNodeThatReturnsWithANewIdIsARestartWhichOnlyAnExplicitPeriodCovers() throws Exception {
+        Locks explicit = client(ClientLibrary.chosen());
+        Locks byDefault = defaultClient();
+        List<String> names = names(primary::equals).limit(2).toList();
+        LockLease kept = explicit.lock(names.get(0), LONG).acquire();
+        LockLease lost = byDefault.lock(names.get(1), LONG).acquire();
+        RedisServer added = cluster.replace(primary);
+
+        until(() -> isTaken(added, names.get(0)));
+        assertWaits(explicit, names.get(0));
+        assertThat(kept.release()).isEqualTo(ReleaseOutcome.RELEASED);
+        until(() -> catchThrowable(lost::renew) instanceof LeaseLostException);
+        assertThat(Servers.of(byDefault).epoch()).isZero();
+    }
+
+    @Test
+    void aHoldersProbeStartsTheWaitOfAShardThatItDoesNotUse() throws Exception {
+        RedisServer replica = cluster.addReplica(primary);
+        Locks locks = client(ClientLibrary.chosen());
+        LockLease lease = locks.lock(nameElsewhere(), LONG).acquire();
+        replica.command("CLUSTER", "FAILOVER", "TAKEOVER");
+        until(() -> Servers.waits(locks));
+        endWait();
+        locks.lock(NAME).tryAcquire(PERIOD.dividedBy(2)).orElseThrow().release();
+        assertThat(lease.release()).isEqualTo(ReleaseOutcome.RELEASED);
+    }
+
+    @Test
+    void byDefaultAHolderProbesOnlyItsShardWithAReplicaAndReclaimsThere() throws Exception {
+        RedisServer replica = cluster.addReplica(primary);
+        RecordingTransport recording = new RecordingTransport(
+                opened(ClientLibrary.chosen().openCluster(cluster.uri())).transport());
+        Locks locks = ready(withoutSetting(recording));
+        replica.command("CONFIG", "SET", "masterauth", "wrong");
+        primary.command("CLIENT", "KILL", "TYPE", "replica");
+        LockLease elsewhere = locks.lock(nameElsewhere(), LONG).acquire();
+        LockLease lease = locks.lock(NAME, LONG).acquire();
+        until(() -> probedKeys(recording).size() >= 2);
+        assertThat(probedKeys(recording)).containsOnly(KEY);
+
+        cluster.freeze(primary);
+        replica.command("CLUSTER", "FAILOVER", "TAKEOVER");
+        until(() -> isTaken(replica, NAME));
+        assertThat(lease.release()).isEqualTo(ReleaseOutcome.RELEASED);
+        assertThat(elsewhere.release()).isEqualTo(ReleaseOutcome.RELEASED);
+        cluster.kill(primary);
+    }
+
+    private static List<String> probedKeys(RecordingTransport recording) {
+        return recording.sent().stream()
+                .filter(sent -> sent.script().toString().equals("server_probe.lua"))
+                .flatMap(sent -> sent.keys().stream())
+                .toList();
+    }
+
+    private Locks defaultClient() {
+        return ready(withoutSetting(
+                opened(ClientLibrary.chosen().openCluster(cluster.uri())).transport()));
     }
 
     private Locks client(ClientLibrary library) {

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.HoldfastException;
+import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockListener;
 import dev.holdfast.lock.Locks;
+import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.engine.Servers;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
@@ -20,6 +22,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -37,16 +40,20 @@ abstract class GraceFixture {
 
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private final AtomicLong skipped = new AtomicLong();
+    private volatile Long stoppedAt;
+    private volatile long wallAtStop;
 
     private final TimeSource clock = new TimeSource() {
         @Override
         public long nanos() {
-            return TimeSource.system().nanos() + skipped.get();
+            Long stopped = stoppedAt;
+            return (stopped == null ? TimeSource.system().nanos() : stopped) + skipped.get();
         }
 
         @Override
         public long wallMillis() {
-            return TimeSource.system().wallMillis();
+            // A wall clock that gains on the monotonic one would look like a suspension.
+            return stoppedAt == null ? TimeSource.system().wallMillis() : wallAtStop;
         }
 
         @Override
@@ -67,8 +74,11 @@ abstract class GraceFixture {
     }
 
     Locks.Builder builder(RedisTransport transport) {
+        return withoutSetting(transport).gracePeriod(PERIOD);
+    }
+
+    Locks.Builder withoutSetting(RedisTransport transport) {
         return Locks.builder(opened(RedisLeaseStore.owning(transport)))
-                .gracePeriod(PERIOD)
                 .time(clock)
                 .listener(new LockListener() {
                     @Override
@@ -92,6 +102,24 @@ abstract class GraceFixture {
 
     void endWait() {
         skip(PERIOD);
+    }
+
+    /** From now on the clients' time passes only by {@link #skip}. */
+    void stopClock() {
+        wallAtStop = TimeSource.system().wallMillis();
+        stoppedAt = TimeSource.system().nanos();
+    }
+
+    /** As {@link #until}, while a stopped clock moves by a millisecond at each look: less than the default period in all. */
+    void tickUntil(Callable<Boolean> condition) {
+        until(() -> {
+            skip(Duration.ofMillis(1));
+            return condition.call();
+        });
+    }
+
+    static LossCause lossOf(Lease lease) throws Exception {
+        return lease.whenLost().toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
 
     void skip(Duration time) {

@@ -191,6 +191,22 @@ public class Cluster<S extends LocalRedis> implements AutoCloseable {
         awaitHealthy();
     }
 
+    /** Kills a primary with consecutive slots, and gives them to a new, empty node: a pod without a volume returns so. */
+    public S replace(S primary) {
+        NavigableSet<Integer> slots = slotsOf(primary);
+        kill(primary);
+        awake().forEach(other -> ok(other, "CLUSTER", "FORGET", id(primary)));
+        S added = introduced();
+        ok(
+                added,
+                "CLUSTER",
+                "ADDSLOTSRANGE",
+                slots.first().toString(),
+                slots.last().toString());
+        awaitHealthy();
+        return added;
+    }
+
     /** Migrates a slot and its keys, one by one, while it is in use. */
     public void moveSlot(int slot, S to) {
         S from = primaryOf(slot);

@@ -1,0 +1,338 @@
+package dev.holdfast.lock.redis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.Lease;
+import dev.holdfast.lock.LeaseOptions;
+import dev.holdfast.lock.LockLease;
+import dev.holdfast.lock.Locks;
+import dev.holdfast.lock.LossCause;
+import dev.holdfast.lock.ReleaseOutcome;
+import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.engine.Servers;
+import dev.holdfast.lock.internal.GracePolicy;
+import dev.holdfast.lock.spi.LeaseStore;
+import dev.holdfast.lock.testing.Logs;
+import dev.holdfast.redis.Keys;
+import dev.holdfast.redis.RedisTransport;
+import dev.holdfast.redis.micrometer.MeteredTransport;
+import dev.holdfast.redis.testing.ClientLibrary;
+import dev.holdfast.redis.testing.HostedRedis;
+import dev.holdfast.redis.testing.RecordingTransport;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Clients without the setting, behind an address that moves. Their clock is stopped, so a pause lasts until the test ends it. */
+@Tag("long")
+class DefaultGraceTest extends MovingAddressFixture {
+
+    private static final Duration PAUSE = GracePolicy.DEFAULT.period();
+
+    @BeforeEach
+    void stopTheClock() {
+        stopClock();
+    }
+
+    @ParameterizedTest
+    @EnumSource(ClientLibrary.class)
+    void leasesThatAPromotedReplicaLacksAreReclaimedBeforeAnybodyEnters(ClientLibrary library) throws Exception {
+        promoteCopy(first, second);
+        String uri = restrictedUri("+info");
+        Locks holder = defaultClient(library.connect(uri));
+        Locks rival = defaultClient(library.connect(uri));
+        List<Lease> held = List.of(
+                holder.lock("lock", LONG).acquire(),
+                holder.semaphore("permits", 1).withOptions(LONG).acquire(),
+                holder.readWriteLock("rw").withOptions(LONG).writeLock().acquire());
+        try (Logs logs = Logs.of("dev.holdfast.lock")) {
+            moveTo(second);
+            tickUntil(() -> Servers.waits(rival));
+            List<CompletableFuture<? extends Optional<?>>> tries = List.of(
+                    rival.lock("lock").tryAcquireAsync().toCompletableFuture(),
+                    rival.semaphore("permits", 1).tryAcquireAsync().toCompletableFuture(),
+                    rival.readWriteLock("rw").readLock().tryAcquireAsync().toCompletableFuture());
+            CompletableFuture<Optional<LockLease>> free =
+                    rival.lock("free").tryAcquireAsync(Duration.ofMillis(1)).toCompletableFuture();
+            tickUntil(() -> isTaken(second, "lock")
+                    && holders("permits") == 1
+                    && second.command("EXISTS", Keys.of("rw", "rw")).equals("1"));
+            for (Lease lease : held) lease.renew();
+            assertThat(free).isNotDone();
+
+            skip(PAUSE);
+            free.get().orElseThrow().release();
+            for (CompletableFuture<? extends Optional<?>> each : tries)
+                assertThat(each.get()).isEmpty();
+            until(() -> !reports.isEmpty() && logs.messages().stream().anyMatch(line -> line.contains("no lease")));
+            assertThat(reports).containsExactly(List.of(3, 0, 0));
+            assertThat(logs.warnings())
+                    .filteredOn(line -> line.contains("failed over"))
+                    .singleElement()
+                    .asString()
+                    .contains("3 reclaimed");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPrimaryWithAReplicaThatRestartsCostsTheLeasesAndStartsNoPause(boolean hasSnapshot) throws Exception {
+        attachReplica();
+        first.command("SET", "data", "replicated");
+        if (hasSnapshot) until(() -> first.command("SAVE").equals("OK"));
+        Locks locks = defaultClient(connect());
+        LockLease lease = locks.lock("lock", LONG).acquire();
+        // The restarted process has to be younger than the client's knowledge of its predecessor.
+        skip(Duration.ofMinutes(1));
+        first.restart();
+        assertThat(first.command("EXISTS", "data")).isEqualTo(hasSnapshot ? "1" : "0");
+
+        tickUntil(() -> !lease.isHeld());
+        assertThat(lossOf(lease)).isEqualTo(LossCause.REFUSED);
+        assertThat(Servers.waits(locks)).isFalse();
+        locks.lock("lock").tryAcquire().orElseThrow().release();
+    }
+
+    @Test
+    void aReplicaThatStartedLongAfterAnIdleClientIsStillAPromotion() {
+        Locks idle = defaultClient(connect());
+        skip(Duration.ofDays(1));
+        promoteCopy(first, second);
+        moveTo(second);
+        tickUntil(() -> Servers.waits(idle));
+    }
+
+    @Test
+    void aNewClientNeverPauses() {
+        promoteCopy(first, second);
+        endpoint.moveTo(second);
+        Switch down = new Switch();
+        down.delayNext("server_probe.lua")
+                .completeExceptionally(BackendUnavailableException.transientFailure("not connected", null));
+        for (RedisTransport transport : List.of(down, connect()))
+            opened(withoutSetting(transport).build())
+                    .lock("lock")
+                    .tryAcquire()
+                    .orElseThrow()
+                    .release();
+    }
+
+    @Test
+    void zeroTurnsItOff() throws Exception {
+        promoteCopy(first, second);
+        Locks locks =
+                opened(withoutSetting(connect()).gracePeriod(Duration.ZERO).build());
+        LockLease lease = locks.lock("lock", LONG).acquire();
+        moveTo(second);
+        tickUntil(() -> !lease.isHeld());
+        locks.lock("lock").tryAcquire().orElseThrow().release();
+    }
+
+    @Test
+    void acquisitionsAreCheckedOnlyFromAFailureUntilThePrimaryIsIdentified() throws Exception {
+        Switch transport = new Switch();
+        Locks locks = defaultClient(transport);
+        assertThat(infoCallsOfTenLocks(locks)).isLessThan(10);
+
+        CompletableFuture<Boolean> probe = transport.delayNext("server_probe.lua");
+        transport
+                .delayNext("lock_acquire.lua")
+                .completeExceptionally(BackendUnavailableException.transientFailure("not connected", null));
+        CompletableFuture<LockLease> retried = locks.lock("lock").acquireAsync().toCompletableFuture();
+        tickUntil(retried::isDone);
+        retried.get().release();
+        assertThat(infoCallsOfTenLocks(locks)).isGreaterThanOrEqualTo(10);
+
+        probe.complete(true);
+        until(() -> !Servers.of(locks).isInDoubt());
+        assertThat(infoCallsOfTenLocks(locks)).isLessThan(10);
+    }
+
+    @Test
+    void theChecksEndAfterThePause() throws Exception {
+        promoteCopy(first, second);
+        Locks locks = defaultClient(connect());
+        moveTo(second);
+        tickUntil(() -> Servers.waits(locks));
+        assertThat(Servers.of(locks).isInDoubt()).isTrue();
+        skip(PAUSE);
+        locks.lock("lock").acquire().release();
+        until(() -> !Servers.of(locks).isInDoubt());
+    }
+
+    @Test
+    void aHolderProbesOnlyOnceItsServerHasAReplica() throws Exception {
+        RecordingTransport recording = new RecordingTransport(connect());
+        Locks locks = defaultClient(recording);
+        LockLease lease = locks.lock("lock", LONG).acquire();
+        LockLease timer =
+                locks.lock("timer", LONG.withDuration(Duration.ofSeconds(9))).acquire();
+        long probes = count(recording, "server_probe.lua");
+        skip(Duration.ofSeconds(4));
+        until(() -> count(recording, "lock_renew.lua") > 0);
+        timer.release();
+        assertThat(count(recording, "server_probe.lua")).isEqualTo(probes);
+
+        attachReplica();
+        lease.renew();
+        until(() -> {
+            skip(Duration.ofSeconds(1));
+            return count(recording, "server_probe.lua") > probes + 3;
+        });
+        assertThat(count(recording, "lock_reclaim.lua")).as("the rehearsal").isOne();
+    }
+
+    @Test
+    void aQuietHolderFindsAPromotionThatAProxyHides() throws Exception {
+        promoteCopy(first, second);
+        Switch hidden = new Switch();
+        LockLease lease = defaultClient(hidden).lock("lock", LONG).acquire();
+        hidden.isMoved = true;
+        skip(Duration.ofSeconds(1));
+        tickUntil(() -> isTaken(second, "lock"));
+        assertThat(lease.release()).isEqualTo(ReleaseOutcome.RELEASED);
+    }
+
+    @Test
+    void aForcedReleaseAndAResizeDoNotPauseAndGrantToNobody() throws Exception {
+        Locks operator = defaultClient(connect());
+        Locks other = withoutGrace(first);
+        List<Lease> stuck = List.of(
+                other.lock("lock", LONG).acquire(),
+                other.semaphore("permits", 1).withOptions(LONG).acquire());
+        Locks waiter = withoutGrace(first);
+        List<CompletionStage<?>> queued = List.of(
+                waiter.lock("lock", LONG).acquireAsync(),
+                waiter.semaphore("permits", 1).withOptions(LONG).acquireAsync());
+        until(() -> first.command("KEYS", "*queue").lines().count() == queued.size());
+        promoteCopy(first, second);
+        moveTo(second);
+        tickUntil(() -> Servers.waits(operator));
+
+        assertThat(operator.inspector().forceRelease(Subject.lock("lock"), "operator"))
+                .isTrue();
+        operator.semaphore("permits", 1).resize(3);
+        assertThat(operator.inspector().forceRelease(Subject.semaphore("permits"), "operator"))
+                .isTrue();
+        assertThat(isTaken(second, "lock")).isFalse();
+        assertThat(holders("permits")).isZero();
+        assertThat(second.command("KEYS", "*queue").lines()).hasSameSizeAs(stuck);
+    }
+
+    @Test
+    void aTryWithAMinimumHoldAsksBeforeHalfOfItHasPassed() throws Exception {
+        promoteCopy(first, second);
+        Locks locks = defaultClient(connect());
+        moveTo(second);
+        tickUntil(() -> Servers.waits(locks));
+        CompletableFuture<Optional<LockLease>> job = locks.lock(
+                        "job", LeaseOptions.defaults().withMinimumHold(Duration.ofSeconds(1)))
+                .tryAcquireAsync()
+                .toCompletableFuture();
+        skip(Duration.ofMillis(499));
+        job.get().orElseThrow().release();
+        assertThat(Servers.waits(locks)).isTrue();
+    }
+
+    @Test
+    void aLeaseThatOutlastsTheTokenMemoryIsGrantedButNotReclaimed() throws Exception {
+        promoteCopy(first, second);
+        Locks locks = opened(
+                withoutSetting(connect()).tokenMemory(Duration.ofMinutes(1)).build());
+        until(() -> Servers.areSurveyed(locks));
+        LockLease tooLong = locks.lock("too long", LONG).acquire();
+        LockLease usual = locks.lock("usual").acquire();
+        moveTo(second);
+        tickUntil(() -> !tooLong.isHeld() && isTaken(second, "usual"));
+        assertThat(usual.release()).isEqualTo(ReleaseOutcome.RELEASED);
+    }
+
+    @Test
+    void withoutThePermissionItLogsOnceAtInfoAndSendsNoMoreChecks() throws Exception {
+        try (Logs logs = Logs.of("dev.holdfast.lock")) {
+            Locks locks = opened(withoutSetting(ClientLibrary.chosen().connect(restrictedUri("-info")))
+                    .build());
+            until(() -> !Servers.of(locks).isEnabled());
+            first.command("ACL", "LOG", "RESET");
+            try (LockLease lease = locks.lock("lock").acquire()) {
+                lease.renew();
+            }
+            assertThat(first.command("ACL", "LOG")).doesNotContain("lua");
+            assertThat(logs.messages())
+                    .filteredOn(line -> line.contains("grace period"))
+                    .hasSize(1);
+            assertThat(logs.warnings()).noneMatch(line -> line.contains("grace period"));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SERVERLESS", "ENTERPRISE"})
+    void aServiceWhereTheCheckCannotWorkCountsNoRefusalForTheAlert(HostedRedis.Service service) throws Exception {
+        String uri = opened(HostedRedis.start(service)).uri();
+        SimpleMeterRegistry registry = new SimpleMeterRegistry();
+        RedisTransport transport = uri.contains(",")
+                ? opened(ClientLibrary.LETTUCE.openCluster(uri)).transport()
+                : ClientLibrary.chosen().connect(uri);
+        Locks locks = opened(
+                withoutSetting(MeteredTransport.around(transport, registry)).build());
+        until(() -> !Servers.of(locks).isEnabled());
+        locks.lock("lock").acquire().release();
+        assertThat(registry.get("holdfast.redis.failures")
+                        .tag("kind", "refused")
+                        .counter()
+                        .count())
+                .isZero();
+    }
+
+    @Test
+    void aWrapperOfTheStoreSeesEveryCallAndNoOther() throws Exception {
+        LeaseStore store = opened(RedisLeaseStore.owning(connect()));
+        List<String> calls = new CopyOnWriteArrayList<>();
+        LeaseStore audited = (LeaseStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(), store.getClass().getInterfaces(), (self, method, arguments) -> {
+                    calls.add(method.getName());
+                    return method.invoke(store, arguments);
+                });
+        opened(Locks.on(audited)).lock("lock").acquire().release();
+        assertThat(calls).containsExactly("subscribe", "acquire", "leave");
+    }
+
+    private Locks defaultClient(RedisTransport transport) {
+        Locks locks = opened(withoutSetting(transport).build());
+        until(() -> Servers.areSurveyed(locks));
+        return locks;
+    }
+
+    private void attachReplica() {
+        second.command("REPLICAOF", first.host(), Integer.toString(first.port()));
+        until(() -> second.command("INFO", "replication").contains("master_link_status:up"));
+    }
+
+    private int infoCallsOfTenLocks(Locks locks) throws InterruptedException {
+        first.command("CONFIG", "RESETSTAT");
+        for (int i = 0; i < 10; i++) locks.lock("lock").acquire().release();
+        return first.command("INFO", "commandstats")
+                .lines()
+                .filter(line -> line.startsWith("cmdstat_info:"))
+                .mapToInt(line -> Integer.parseInt(line.replaceAll(".*:calls=(\\d+),.*", "$1")))
+                .sum();
+    }
+
+    private static long count(RecordingTransport recording, String script) {
+        return recording.sent().stream()
+                .filter(sent -> sent.script().toString().equals(script))
+                .count();
+    }
+}
