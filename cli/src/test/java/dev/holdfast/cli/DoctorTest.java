@@ -20,6 +20,8 @@ import dev.holdfast.redis.connection.ServerUri;
 import dev.holdfast.redis.jedis.JedisTransport;
 import dev.holdfast.redis.jedis.connection.JedisConnector;
 import dev.holdfast.redis.testing.BusyServer;
+import dev.holdfast.redis.testing.CommandProxy;
+import dev.holdfast.redis.testing.HostedRedis;
 import dev.holdfast.redis.testing.RedisServer;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.DefaultJedisClientConfig;
 
@@ -83,6 +86,35 @@ class DoctorTest {
                         .text())
                 .contains("grace period");
         assertThat(Output.of("doctor", "--redis", server.uri()).text()).doesNotContain("grace period");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SERVERLESS, without any input keys", "ENTERPRISE, not allowed from script"})
+    void theGracePeriodIsOffWhereAHolderCannotProbe(HostedRedis.Service service, String error) {
+        try (HostedRedis hosted = HostedRedis.start(service)) {
+            assertThat(Output.of("doctor", "--redis", hosted.uri()).text().lines())
+                    .anySatisfy(line -> assertThat(line).startsWith("note").contains("grace period is off", error));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "0000000000000000000000000000000000000000, true", "00a0, false"})
+    void aRunIdOfZerosIsAPlaceholder(String shown, boolean isPlaceholder) {
+        String runId = server.command("INFO", "server").replaceFirst("(?s).*run_id:(\\w+).*", "$1");
+        try (CommandProxy proxy = CommandProxy.replacingReplies(
+                server, reply -> reply.replace("$40\r\n" + runId, "$" + shown.length() + "\r\n" + shown))) {
+            String text = Output.of("doctor", "--redis", proxy.uri()).text();
+            assertThat(text.contains("run_id is a placeholder")).as(text).isEqualTo(isPlaceholder);
+        }
+    }
+
+    @Test
+    void aTransientErrorDoesNotTurnTheGracePeriodOff() {
+        try (CommandProxy proxy = CommandProxy.refusing(server, "TRYAGAIN Try again later", "EVAL")) {
+            assertThat(Output.of("doctor", "--redis", proxy.uri()).text())
+                    .contains("eviction is off")
+                    .doesNotContain("grace period");
+        }
     }
 
     @Test
