@@ -7,6 +7,7 @@ import dev.holdfast.lock.redis.RedisLeaseStore;
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.redis.RedisTransport;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /** The locks of a server, for the subcommands that look at them. */
 final class LockStore implements AutoCloseable {
@@ -18,14 +19,22 @@ final class LockStore implements AutoCloseable {
     private final LeaseStore store;
     private final Locks locks;
 
-    private LockStore(RedisTransport transport) {
+    private LockStore(RedisTransport transport, @Nullable Duration gracePeriod) {
         this.transport = transport;
         store = RedisLeaseStore.over(transport);
-        locks = Locks.builder(store).patience(ANSWERS).application("holdfast").build();
+        Locks.Builder builder = Locks.builder(store).patience(ANSWERS).application("holdfast");
+        if (gracePeriod != null) builder.gracePeriod(gracePeriod);
+        locks = builder.build();
     }
 
     static LockStore open(ServerOptions server) {
-        return new LockStore(server.connect());
+        return new LockStore(server.connect(), null);
+    }
+
+    /** For a subcommand that can cause a grant. */
+    static LockStore open(ServerOptions server, GracePeriodOption gracePeriod) {
+        Duration period = gracePeriod.value().orElse(null);
+        return new LockStore(server.connect(), period);
     }
 
     Inspector clients() {

@@ -37,6 +37,9 @@ final class ReleaseCommand implements Callable<Integer> {
     @Mixin
     private ServerOptions server = new ServerOptions();
 
+    @Mixin
+    private GracePeriodOption gracePeriod = new GracePeriodOption();
+
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the lock or semaphore.")
     private String name = "";
 
@@ -71,7 +74,7 @@ final class ReleaseCommand implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         if (holderId != null && (!force || (ask != null && !ask.isZero())))
             throw Failure.usage("--holder needs --force without --ask, because a release request goes to all holders");
-        try (LockStore locks = LockStore.open(server)) {
+        try (LockStore locks = LockStore.open(server, gracePeriod)) {
             Inspector clients = locks.clients();
             Map<NameKind, List<Holder>> held = new EnumMap<>(NameKind.class);
             for (NameKind each : kinds.kinds()) held.put(each, selected(clients.holders(each.kind(), name)));

@@ -16,6 +16,9 @@ final class ResizeCommand implements Callable<Integer> {
     @Mixin
     private ServerOptions server = new ServerOptions();
 
+    @Mixin
+    private GracePeriodOption gracePeriod = new GracePeriodOption();
+
     @Parameters(index = "0", paramLabel = "NAME", description = "The name of the semaphore.")
     private String name = "";
 
@@ -24,7 +27,7 @@ final class ResizeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (LockStore locks = LockStore.open(server)) {
+        try (LockStore locks = LockStore.open(server, gracePeriod)) {
             locks.resize(name, permits);
             return 0;
         }

@@ -27,6 +27,7 @@ public final class HeldRun {
     private static final Duration LAST_ANSWERS = Duration.ofSeconds(1);
 
     private final Supplier<LeaseStore> connect;
+    private final @Nullable Duration gracePeriod;
     private final LockRequest request;
     private final List<String> words;
     private final List<String> arguments;
@@ -36,16 +37,19 @@ public final class HeldRun {
     /**
      * Prepares a run.
      *
+     * @param gracePeriod null for the library's default
      * @param words the command and its arguments
      * @param arguments all arguments of this process
      */
     public HeldRun(
             Supplier<LeaseStore> connect,
+            @Nullable Duration gracePeriod,
             LockRequest request,
             List<String> words,
             List<String> arguments,
             Limits limits) {
         this.connect = connect;
+        this.gracePeriod = gracePeriod;
         this.request = request;
         this.words = words;
         this.arguments = arguments;
@@ -86,16 +90,21 @@ public final class HeldRun {
 
     private int run(ProtectedCommand command, int busyCode) throws InterruptedException {
         try (LeaseStore store = connect.get();
-                Locks locks = Locks.builder(store)
-                        // LockRequest reports an outage after this time, and goes on waiting.
-                        .patience(Duration.ofSeconds(2))
-                        .application(String.valueOf(Path.of(words.get(0)).getFileName()))
-                        .build()) {
+                Locks locks = client(store)) {
             Duration duration = request.options().duration();
             Optional<? extends Lease> lease =
                     request.acquire(locks, limits.reserve(duration).plus(duration.dividedBy(3)));
             return lease.isEmpty() ? busyCode : runHolding(lease.get(), command);
         }
+    }
+
+    private Locks client(LeaseStore store) {
+        Locks.Builder builder = Locks.builder(store)
+                // LockRequest reports an outage or a grace period after this time, and goes on waiting.
+                .patience(Duration.ofSeconds(2))
+                .application(String.valueOf(Path.of(words.get(0)).getFileName()));
+        if (gracePeriod != null) builder.gracePeriod(gracePeriod);
+        return builder.build();
     }
 
     private int ofSignal() {
