@@ -63,6 +63,7 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
         this.holdfast = holdfast;
         this.prefix = Check.notNull("keyPrefix", keyPrefix) + ':' + Check.notNull("environment", environment) + ':';
         NamePrefixes.add(prefix);
+        PlainLockWarning.logIfGracePeriodIsSet(holdfast, "HoldfastLockProvider", "new HoldfastLockProvider(holdfast)");
     }
 
     @Override

@@ -67,6 +67,9 @@ public final class HoldfastLockRegistry
         this.plain = plain;
         this.options = LeaseOptions.defaults().withDuration(expireAfter);
         NamePrefixes.add(registryKey + ':');
+        if (plain)
+            PlainLockWarning.logIfGracePeriodIsSet(
+                    holdfast, "HoldfastLockRegistry", "new HoldfastLockRegistry(holdfast, registryKey)");
     }
 
     /**

@@ -1,0 +1,90 @@
+package dev.holdfast.spring.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.holdfast.Holdfast;
+import dev.holdfast.lock.testing.Logs;
+import dev.holdfast.redis.testing.RedisServer;
+import dev.holdfast.spring.adapter.HoldfastLockProvider;
+import dev.holdfast.spring.adapter.HoldfastLockRegistry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
+import net.javacrumbs.shedlock.core.ClockProvider;
+import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+/** What {@code holdfast.grace-period} passes to the client, and when the adapters warn that it does not cover them. */
+@Tag("long")
+final class GracePeriodPropertyTest {
+
+    private final ApplicationContextRunner application = new ApplicationContextRunner()
+            .withConfiguration(AutoConfigurations.of(HoldfastAutoConfiguration.class))
+            .withPropertyValues("holdfast.uri=" + RedisServer.shared().uri());
+
+    private List<String> warnings(Consumer<Holdfast> use, String... properties) {
+        List<String> warnings = new ArrayList<>();
+        application.withPropertyValues(properties).run(context -> {
+            try (Logs logs = Logs.of("dev.holdfast.spring")) {
+                use.accept(context.getBean(Holdfast.class));
+                warnings.addAll(logs.warnings());
+            }
+        });
+        return warnings;
+    }
+
+    private static void takePlainLocks(Holdfast holdfast) {
+        takeLocks(HoldfastLockRegistry.onPlainKeys(holdfast, "shop"), new HoldfastLockProvider(holdfast, "default"));
+    }
+
+    private static void takeLocks(HoldfastLockRegistry registry, LockProvider provider) {
+        Lock lock = registry.obtain("order");
+        for (int i = 0; i < 2; i++) {
+            assertThat(lock.tryLock()).isTrue();
+            lock.unlock();
+            provider.lock(new LockConfiguration(ClockProvider.now(), "job", Duration.ofMinutes(1), Duration.ZERO))
+                    .orElseThrow()
+                    .unlock();
+        }
+    }
+
+    @Test
+    void notSetDiffersFromZero() {
+        application.run(
+                context -> assertThat(context.getBean(HoldfastProperties.class).gracePeriod())
+                        .isNull());
+        application
+                .withPropertyValues("holdfast.grace-period=0s")
+                .run(context -> assertThat(
+                                context.getBean(HoldfastProperties.class).gracePeriod())
+                        .isZero());
+    }
+
+    @Test
+    void eachAdapterOnPlainLocksWarnsOnce() {
+        assertThat(warnings(GracePeriodPropertyTest::takePlainLocks, "holdfast.grace-period=10s"))
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("does not protect this HoldfastLockRegistry"),
+                        second -> assertThat(second).contains("does not protect this HoldfastLockProvider"));
+    }
+
+    @Test
+    void noAdapterWarnsWithoutAPositivePeriod() {
+        assertThat(warnings(GracePeriodPropertyTest::takePlainLocks)).isEmpty();
+        assertThat(warnings(GracePeriodPropertyTest::takePlainLocks, "holdfast.grace-period=0s"))
+                .isEmpty();
+    }
+
+    @Test
+    void adaptersOnDefaultLocksDoNotWarn() {
+        Consumer<Holdfast> use =
+                holdfast -> takeLocks(new HoldfastLockRegistry(holdfast, "shop"), new HoldfastLockProvider(holdfast));
+        assertThat(warnings(use, "holdfast.grace-period=1ms")).isEmpty();
+    }
+}
