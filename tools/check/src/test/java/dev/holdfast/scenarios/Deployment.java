@@ -31,6 +31,12 @@ final class Deployment {
     /** How long a primary acknowledges writes that its successor will lack. */
     private static final Duration LOST_WINDOW = Duration.ofMillis(500);
 
+    /** Longer than Redisson waits for a replica, including its retries. */
+    private static final Duration LONG_LOST_WINDOW = Duration.ofSeconds(6);
+
+    /** Longer than the grace period, which would hide a shorter split brain. */
+    private static final Duration SPLIT = HoldfastClient.GRACE_PERIOD.plusSeconds(5);
+
     /** Injects the fault, calls {@code begun}, and returns when the servers are available again. */
     interface Fault {
         void inject(Runnable begun) throws Exception;
@@ -82,7 +88,9 @@ final class Deployment {
             case SILENT_DROP -> lasting(network()::dropSilently);
             case MOVED_ENDPOINT, RESET_AND_MOVE -> movedEndpoint(event);
             case HANG_AND_MOVE -> hungEndpoint();
-            case SENTINEL_PAUSE, SENTINEL_FAILOVER, SENTINEL_KILL, SENTINEL_HANG -> sentinelFailover(event);
+            case SPLIT_BRAIN -> splitBrain();
+            case SENTINEL_PAUSE, SENTINEL_FAILOVER, SENTINEL_KILL, SENTINEL_LAG, SENTINEL_HANG ->
+                sentinelFailover(event);
             case CLUSTER_KILL, CLUSTER_HANG -> clusterFailover(event);
             case PASSWORD_CHANGE -> {
                 LocalRedis server = serverWithUser();
@@ -199,6 +207,25 @@ final class Deployment {
         };
     }
 
+    /** The rivals move to the promoted replica, while the subjects stay with the old primary until it is demoted. */
+    private Fault splitBrain() {
+        LocalRedis primary = server();
+        LocalRedis replica = replicaOf(primary);
+        until(() -> replica.command("ROLE").contains("connected"));
+        Network ofSubjects = own(new Network(primary));
+        Network ofRivals = own(new Network(primary));
+        connect(new LocalApplication(ofSubjects.uri()), ofRivals.uri());
+        return begun -> {
+            ok(replica, "REPLICAOF", "NO", "ONE");
+            loseWrites();
+            ofRivals.reconnectTo(replica);
+            begun.run();
+            MILLISECONDS.sleep(SPLIT.toMillis());
+            ok(primary, "REPLICAOF", replica.host(), Integer.toString(replica.port()));
+            ofSubjects.reconnectTo(replica);
+        };
+    }
+
     private Fault sentinelFailover(Event event) {
         Sentinels<LocalRedis> group = own(new Sentinels<>("main"));
         group.form(LocalRedis::startProcess, LocalRedis::startSentinel, FAILURE_DETECTION);
@@ -209,8 +236,9 @@ final class Deployment {
                     group.servers().stream().filter(each -> each != primary).toList();
             switch (event) {
                 case SENTINEL_HANG -> failAheadOfReplicas(primary, replicas, () -> group.freeze(primary));
-                case SENTINEL_KILL -> {
-                    failAheadOfReplicas(primary, replicas, primary::kill);
+                case SENTINEL_KILL, SENTINEL_LAG -> {
+                    Duration window = event == Event.SENTINEL_LAG ? LONG_LOST_WINDOW : LOST_WINDOW;
+                    failAheadOfReplicas(primary, replicas, window, primary::kill);
                     reservePort(primary);
                 }
                 case SENTINEL_PAUSE -> {
@@ -222,8 +250,7 @@ final class Deployment {
             begun.run();
             group.awaitFailoverFrom(primary);
             group.awaitHealthy();
-            if (event == Event.SENTINEL_KILL || event == Event.SENTINEL_HANG)
-                replacement = () -> replicaOf(group.primary());
+            if (event.electsPrimary()) replacement = () -> replicaOf(group.primary());
         };
     }
 
@@ -253,20 +280,29 @@ final class Deployment {
         };
     }
 
-    /** On loopback a replica hardly lags. So its link is cut before the failure, and a wrong password keeps it from reconnecting. */
     private void failAheadOfReplicas(LocalRedis primary, List<LocalRedis> replicas, Runnable failure)
+            throws InterruptedException {
+        failAheadOfReplicas(primary, replicas, LOST_WINDOW, failure);
+    }
+
+    /** On loopback a replica hardly lags. So its link is cut before the failure, and a wrong password keeps it from reconnecting. */
+    private void failAheadOfReplicas(LocalRedis primary, List<LocalRedis> replicas, Duration window, Runnable failure)
             throws InterruptedException {
         for (LocalRedis replica : replicas) ok(replica, "CONFIG", "SET", "masterauth", "wrong");
         primary.command("CLIENT", "KILL", "TYPE", "replica");
-        loseWrites();
+        loseWrites(window);
         failure.run();
         for (LocalRedis replica : replicas)
             until(() -> replica.command("CONFIG", "SET", "masterauth", "").equals("OK"));
     }
 
     private void loseWrites() throws InterruptedException {
+        loseWrites(LOST_WINDOW);
+    }
+
+    private void loseWrites(Duration window) throws InterruptedException {
         losingWrites.run();
-        MILLISECONDS.sleep(LOST_WINDOW.toMillis());
+        MILLISECONDS.sleep(window.toMillis());
     }
 
     private LocalRedis server(String... settings) {

@@ -13,9 +13,11 @@ enum Event {
     MOVED_ENDPOINT("the endpoint moves to a promoted replica"),
     RESET_AND_MOVE("the same, just after a reconnect"),
     HANG_AND_MOVE("the same, after the primary has hung for 8 s"),
+    SPLIT_BRAIN("split brain: the old primary keeps some clients for 15 s"),
     SENTINEL_PAUSE("`CLIENT PAUSE 5000 WRITE`, then `SENTINEL FAILOVER`"),
     SENTINEL_FAILOVER("`SENTINEL FAILOVER` alone"),
     SENTINEL_KILL("Sentinel: the primary is killed"),
+    SENTINEL_LAG("the same, 6 s after replication was cut"),
     SENTINEL_HANG("Sentinel: the primary hangs"),
     CLUSTER_KILL("Cluster: a primary is killed"),
     CLUSTER_HANG("Cluster: a primary hangs"),
@@ -33,8 +35,13 @@ enum Event {
 
     /** Whether Redis may be unavailable for the default retry timeout of 10 s. A failover is, if its first election fails. */
     boolean mayOutlastRetries() {
+        return this == RESTART || this == LONG_OUTAGE || this == HANG_AND_MOVE || electsPrimary();
+    }
+
+    /** Whether the primary is killed or hangs, and Sentinel or the cluster replaces it. */
+    boolean electsPrimary() {
         return switch (this) {
-            case RESTART, LONG_OUTAGE, HANG_AND_MOVE, SENTINEL_KILL, SENTINEL_HANG, CLUSTER_KILL, CLUSTER_HANG -> true;
+            case SENTINEL_KILL, SENTINEL_LAG, SENTINEL_HANG, CLUSTER_KILL, CLUSTER_HANG -> true;
             default -> false;
         };
     }
@@ -60,8 +67,8 @@ enum Event {
     /** How many replicas the primary has. The event promotes one of them. */
     int replicas() {
         return switch (this) {
-            case SENTINEL_PAUSE, SENTINEL_FAILOVER, SENTINEL_KILL, SENTINEL_HANG -> 2;
-            case MOVED_ENDPOINT, RESET_AND_MOVE, HANG_AND_MOVE, CLUSTER_KILL, CLUSTER_HANG -> 1;
+            case SENTINEL_PAUSE, SENTINEL_FAILOVER, SENTINEL_KILL, SENTINEL_LAG, SENTINEL_HANG -> 2;
+            case MOVED_ENDPOINT, RESET_AND_MOVE, HANG_AND_MOVE, SPLIT_BRAIN, CLUSTER_KILL, CLUSTER_HANG -> 1;
             default -> 0;
         };
     }

@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.toList;
 
 import dev.holdfast.scenarios.Runner.Result;
 import dev.holdfast.scenarios.Scenario.Harm;
+import dev.holdfast.scenarios.Scenario.Primitive;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -39,9 +40,12 @@ final class EventTable {
         DEFAULTS,
         GRACE_PERIOD,
         EXACTLY_ONCE,
-        DURABLE;
+        DURABLE,
+        /** The control does not have the defaults. */
+        NONE;
 
         static Column of(Result row) {
+            if (row.scenario().primitive() == Primitive.UNPROTECTED_LOCK) return NONE;
             if (row.scenario().primitive().hasGracePeriod()) return GRACE_PERIOD;
             if (row.scenario().primitive().isDurable()) return DURABLE;
             return row.scenario().primitive().isExactlyOnce() ? EXACTLY_ONCE : DEFAULTS;

@@ -11,6 +11,7 @@ import dev.holdfast.redis.jedis.JedisTransport;
 import dev.holdfast.redis.lettuce.LettuceTransport;
 import dev.holdfast.redis.redisson.RedissonTransport;
 import dev.holdfast.scenarios.Application.Call;
+import dev.holdfast.scenarios.Scenario.Primitive;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.RedisClusterClient;
@@ -35,6 +36,7 @@ final class HoldfastClient implements Client {
     private HoldfastClient(Call first, Holdfast.Builder builder, Runnable closeLibrary) {
         if (first.primitive().isExactlyOnce()) builder.patience(Duration.ofSeconds(60));
         if (first.primitive().hasGracePeriod()) builder.gracePeriod(GRACE_PERIOD);
+        if (first.primitive() == Primitive.UNPROTECTED_LOCK) builder.gracePeriod(Duration.ZERO);
         holdfast = builder.connect();
         this.closeLibrary = closeLibrary;
     }
@@ -88,9 +90,13 @@ final class HoldfastClient implements Client {
     }
 
     private DistributedLock lock(Call call) {
-        return call.primitive().isDurable()
-                ? holdfast.lock(call.name(), LeaseOptions.defaults().withDurability(allReplicas(call)))
-                : holdfast.lock(call.name());
+        return switch (call.primitive()) {
+            case DURABLE_LOCK ->
+                holdfast.lock(call.name(), LeaseOptions.defaults().withDurability(allReplicas(call)));
+            case GRACE_WRITE_LOCK -> holdfast.readWriteLock(call.name()).writeLock();
+            case GRACE_READ_LOCK -> holdfast.readWriteLock(call.name()).readLock();
+            default -> holdfast.lock(call.name());
+        };
     }
 
     /** Long enough that a wait at the old primary is still pending when the client moves to the new one. */

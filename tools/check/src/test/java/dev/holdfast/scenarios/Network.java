@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -34,6 +35,12 @@ final class Network extends TcpProxy {
     /** Discards all data of the open connections, like a NAT gateway that has forgotten them. New connections work. */
     void dropSilently() {
         live.clear();
+    }
+
+    /** Closes the open connections. New ones reach this server. */
+    void reconnectTo(LocalRedis server) throws IOException {
+        moveTo(server.address());
+        for (Socket client : List.copyOf(live)) client.close();
     }
 
     @Override

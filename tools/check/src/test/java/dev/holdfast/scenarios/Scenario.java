@@ -55,10 +55,20 @@ record Scenario(Event event, State state, Connection connection, Primitive primi
         DURABLE_COUNTER,
         /** Subject and rival have the recommended grace period. */
         GRACE_LOCK,
-        GRACE_SEMAPHORE;
+        GRACE_SEMAPHORE,
+        GRACE_WRITE_LOCK,
+        /** The rival takes the write lock. */
+        GRACE_READ_LOCK,
+        /** The control: subject and rival have a grace period of zero, so a lost grant must give a second holder. */
+        UNPROTECTED_LOCK;
 
         boolean hasGracePeriod() {
-            return this == GRACE_LOCK || this == GRACE_SEMAPHORE;
+            return this == GRACE_LOCK || this == GRACE_SEMAPHORE || this == GRACE_WRITE_LOCK || this == GRACE_READ_LOCK;
+        }
+
+        /** What the rival takes, which excludes the subject. */
+        Primitive ofRival() {
+            return this == GRACE_READ_LOCK ? GRACE_WRITE_LOCK : this;
         }
 
         boolean isCounter() {
@@ -132,6 +142,11 @@ record Scenario(Event event, State state, Connection connection, Primitive primi
         boolean needsLease = state == State.HOLDING || state == State.WAITING || state == State.RELEASING;
         if (primitive.isCounter() && (needsLease || state == State.LONG_HOLDS)) return false;
         if (state == State.RARELY_USED) return event.losesWrites() && !primitive.isCounter() && !primitive.isDurable();
+        if (primitive == Primitive.UNPROTECTED_LOCK) return false;
+        // The write lock covers the other states.
+        if (primitive == Primitive.GRACE_READ_LOCK && state != State.HOLDING) return false;
+        // Clients that take turns on two primaries always overlap.
+        if (event == Event.SPLIT_BRAIN && state != State.HOLDING) return false;
         // This event only shows whether a quiet holder finds the new server.
         if (event == Event.HANG_AND_MOVE) return false;
         // No count survives without the data.
@@ -150,7 +165,8 @@ record Scenario(Event event, State state, Connection connection, Primitive primi
     /** The same steps with Redisson's own primitive. */
     Scenario peer() {
         Primitive closest = switch (primitive) {
-            case LOCK, PLAIN_LOCK, DURABLE_LOCK, GRACE_LOCK -> Primitive.LOCK;
+            case LOCK, PLAIN_LOCK, DURABLE_LOCK, GRACE_LOCK, GRACE_WRITE_LOCK, GRACE_READ_LOCK, UNPROTECTED_LOCK ->
+                Primitive.LOCK;
             case SEMAPHORE, GRACE_SEMAPHORE -> Primitive.SEMAPHORE;
             case COUNTER, EXACTLY_ONCE_COUNTER, DURABLE_COUNTER -> Primitive.COUNTER;
         };

@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.holdfast.scenarios.Runner.Result;
 import dev.holdfast.scenarios.Scenario.Harm;
-import dev.holdfast.scenarios.Scenario.State;
+import dev.holdfast.scenarios.Scenario.Primitive;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -95,15 +95,14 @@ final class ScenariosTest {
         return List.of(row.substring(0, row.lastIndexOf(" | ")).split(" \\| ", -1));
     }
 
-    /** Otherwise the lost window was missed, and the rows with a grace period prove nothing. */
+    /** Otherwise the lost window was missed, and the other rows prove nothing. */
     private static void assertGrantsWereLost(List<Result> results) {
         List<Result> controls = results.stream()
-                .filter(each -> each.scenario().state() == State.RARELY_USED)
-                .filter(each -> !each.scenario().primitive().hasGracePeriod())
+                .filter(each -> each.scenario().primitive() == Primitive.UNPROTECTED_LOCK)
                 .toList();
         if (!controls.isEmpty())
             assertThat(controls)
-                    .as("rarely used locks without a grace period")
+                    .as("rarely used locks with a grace period of zero")
                     .anyMatch(each -> each.holdfast().containsKey(Harm.SECOND_HOLDER));
     }
 

@@ -24,6 +24,9 @@ final class Tolerance {
     static Set<Harm> of(Scenario scenario) {
         Event event = scenario.event();
         if (event == Event.SHUTDOWN) return EnumSet.of(LOST_LEASE, BLOCKED_LOCK);
+        // No setting helps while two primaries grant the same name.
+        if (event == Event.SPLIT_BRAIN && scenario.state() == State.RARELY_USED)
+            return EnumSet.of(SECOND_HOLDER, LOST_LEASE);
         Set<Harm> harms = ofCalls(event, scenario.primitive());
         // Resets go on until the end, so they can hit any call.
         if (event == Event.RESETS) return harms;

@@ -6,6 +6,7 @@ import dev.holdfast.scenarios.Application.Call;
 import dev.holdfast.scenarios.Application.Operation;
 import dev.holdfast.scenarios.Scenario.Connection;
 import dev.holdfast.scenarios.Scenario.Harm;
+import dev.holdfast.scenarios.Scenario.Primitive;
 import dev.holdfast.scenarios.Scenario.State;
 import dev.holdfast.scenarios.Timeline.Moment;
 import java.time.Duration;
@@ -222,7 +223,8 @@ final class Trial {
 
         Actor(Application application, String group, Connection connection) {
             this.application = application;
-            this.group = scenario.primitive().hasGracePeriod() ? group + "/grace" : group;
+            if (scenario.primitive() == Primitive.UNPROTECTED_LOCK) this.group = group + "/unprotected";
+            else this.group = scenario.primitive().hasGracePeriod() ? group + "/grace" : group;
             this.connection = connection;
         }
 
@@ -312,7 +314,9 @@ final class Trial {
                     group,
                     connection,
                     operation,
-                    scenario.primitive(),
+                    this == subject
+                            ? scenario.primitive()
+                            : scenario.primitive().ofRival(),
                     target,
                     scenario.event().replicas()));
         }
