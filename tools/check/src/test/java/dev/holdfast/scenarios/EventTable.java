@@ -41,14 +41,15 @@ final class EventTable {
         GRACE_PERIOD,
         EXACTLY_ONCE,
         DURABLE,
-        /** The control does not have the defaults. */
+        /** The control and plain locks, whose harm would hide what the defaults protect. */
         NONE;
 
         static Column of(Result row) {
-            if (row.scenario().primitive() == Primitive.UNPROTECTED_LOCK) return NONE;
-            if (row.scenario().primitive().hasGracePeriod()) return GRACE_PERIOD;
-            if (row.scenario().primitive().isDurable()) return DURABLE;
-            return row.scenario().primitive().isExactlyOnce() ? EXACTLY_ONCE : DEFAULTS;
+            Primitive primitive = row.scenario().primitive();
+            if (primitive == Primitive.UNPROTECTED_LOCK || primitive == Primitive.PLAIN_LOCK) return NONE;
+            if (primitive.hasGracePeriod()) return GRACE_PERIOD;
+            if (primitive.isDurable()) return DURABLE;
+            return primitive.isExactlyOnce() ? EXACTLY_ONCE : DEFAULTS;
         }
     }
 

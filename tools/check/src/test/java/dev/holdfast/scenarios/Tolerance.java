@@ -51,6 +51,8 @@ final class Tolerance {
         // Even under a pause, the replica may be promoted before it has confirmed the last write.
         if (primitive.isDurable()) harms.add(primitive.isCounter() ? UNKNOWN_INCREMENT : REFUSAL);
         if (!event.losesWrites() || primitive.hasGracePeriod()) return harms;
+        // By default, holders reclaim their leases after a promotion. Plain locks do not.
+        if (event.electsPrimary() && (primitive == Primitive.LOCK || primitive == Primitive.SEMAPHORE)) return harms;
         // The lost writes may include the session by which Redis deduplicates a retry.
         if (primitive.isCounter()) harms.add(UNKNOWN_INCREMENT);
         if (!primitive.isDurable())

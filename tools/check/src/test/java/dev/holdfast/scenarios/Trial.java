@@ -41,7 +41,7 @@ final class Trial {
     /** This long after a promotion, the old primary still acknowledges writes. */
     private static final Duration HAND_OVER = Duration.ofMillis(300);
 
-    /** Longer than Holdfast's pause at a new primary, which hides the loss of a shorter hold. */
+    /** The first hold takes twice this, to outlast Holdfast's pause at a new primary, which hides the loss of a shorter one. */
     private static final long LONG_WORK_MILLIS = 3000;
 
     private static final long WORK_MILLIS = 100;
