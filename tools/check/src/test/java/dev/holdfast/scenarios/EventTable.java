@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.toList;
 
 import dev.holdfast.scenarios.Runner.Result;
 import dev.holdfast.scenarios.Scenario.Harm;
+import dev.holdfast.scenarios.Scenario.Primitive;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -39,12 +40,16 @@ final class EventTable {
         DEFAULTS,
         GRACE_PERIOD,
         EXACTLY_ONCE,
-        DURABLE;
+        DURABLE,
+        /** The control and plain locks, whose harm would hide what the defaults protect. */
+        NONE;
 
         static Column of(Result row) {
-            if (row.scenario().primitive().hasGracePeriod()) return GRACE_PERIOD;
-            if (row.scenario().primitive().isDurable()) return DURABLE;
-            return row.scenario().primitive().isExactlyOnce() ? EXACTLY_ONCE : DEFAULTS;
+            Primitive primitive = row.scenario().primitive();
+            if (primitive == Primitive.UNPROTECTED_LOCK || primitive == Primitive.PLAIN_LOCK) return NONE;
+            if (primitive.hasGracePeriod()) return GRACE_PERIOD;
+            if (primitive.isDurable()) return DURABLE;
+            return primitive.isExactlyOnce() ? EXACTLY_ONCE : DEFAULTS;
         }
     }
 

@@ -24,6 +24,9 @@ final class Tolerance {
     static Set<Harm> of(Scenario scenario) {
         Event event = scenario.event();
         if (event == Event.SHUTDOWN) return EnumSet.of(LOST_LEASE, BLOCKED_LOCK);
+        // No setting helps while two primaries grant the same name.
+        if (event == Event.SPLIT_BRAIN && scenario.state() == State.RARELY_USED)
+            return EnumSet.of(SECOND_HOLDER, LOST_LEASE);
         Set<Harm> harms = ofCalls(event, scenario.primitive());
         // Resets go on until the end, so they can hit any call.
         if (event == Event.RESETS) return harms;
@@ -48,6 +51,8 @@ final class Tolerance {
         // Even under a pause, the replica may be promoted before it has confirmed the last write.
         if (primitive.isDurable()) harms.add(primitive.isCounter() ? UNKNOWN_INCREMENT : REFUSAL);
         if (!event.losesWrites() || primitive.hasGracePeriod()) return harms;
+        // By default, holders reclaim their leases after a promotion. Plain locks do not.
+        if (event.electsPrimary() && (primitive == Primitive.LOCK || primitive == Primitive.SEMAPHORE)) return harms;
         // The lost writes may include the session by which Redis deduplicates a retry.
         if (primitive.isCounter()) harms.add(UNKNOWN_INCREMENT);
         if (!primitive.isDurable())

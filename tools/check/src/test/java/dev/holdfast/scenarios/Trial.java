@@ -6,6 +6,7 @@ import dev.holdfast.scenarios.Application.Call;
 import dev.holdfast.scenarios.Application.Operation;
 import dev.holdfast.scenarios.Scenario.Connection;
 import dev.holdfast.scenarios.Scenario.Harm;
+import dev.holdfast.scenarios.Scenario.Primitive;
 import dev.holdfast.scenarios.Scenario.State;
 import dev.holdfast.scenarios.Timeline.Moment;
 import java.time.Duration;
@@ -40,7 +41,7 @@ final class Trial {
     /** This long after a promotion, the old primary still acknowledges writes. */
     private static final Duration HAND_OVER = Duration.ofMillis(300);
 
-    /** Longer than Holdfast's pause at a new primary, which hides the loss of a shorter hold. */
+    /** The first hold takes twice this, to outlast Holdfast's pause at a new primary, which hides the loss of a shorter one. */
     private static final long LONG_WORK_MILLIS = 3000;
 
     private static final long WORK_MILLIS = 100;
@@ -222,7 +223,8 @@ final class Trial {
 
         Actor(Application application, String group, Connection connection) {
             this.application = application;
-            this.group = scenario.primitive().hasGracePeriod() ? group + "/grace" : group;
+            if (scenario.primitive() == Primitive.UNPROTECTED_LOCK) this.group = group + "/unprotected";
+            else this.group = scenario.primitive().hasGracePeriod() ? group + "/grace" : group;
             this.connection = connection;
         }
 
@@ -312,7 +314,9 @@ final class Trial {
                     group,
                     connection,
                     operation,
-                    scenario.primitive(),
+                    this == subject
+                            ? scenario.primitive()
+                            : scenario.primitive().ofRival(),
                     target,
                     scenario.event().replicas()));
         }
