@@ -73,7 +73,7 @@ final class ServerProbes {
                 store.nodes().stream().map(node -> probe(node, known, listed)).toList();
         CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new)).whenComplete((done, failure) -> {
             servers.surveyed();
-            if (failure == null && replies.stream().allMatch(CompletableFuture::join)) allIdentified.run();
+            if (failure == null && replies.stream().allMatch(reply -> reply.getNow(false))) allIdentified.run();
             else servers.doubt();
         });
     }

@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 public final class HoldfastLockProvider implements ExtensibleLockProvider {
 
     private final Holdfast holdfast;
+    private final PlainLockWarning warning =
+            new PlainLockWarning("HoldfastLockProvider", "new HoldfastLockProvider(holdfast)");
 
     /** What precedes a job's name in ShedLock's key; null for default locks, which have the job's name. */
     private final @Nullable String prefix;
@@ -63,7 +65,6 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
         this.holdfast = holdfast;
         this.prefix = Check.notNull("keyPrefix", keyPrefix) + ':' + Check.notNull("environment", environment) + ':';
         NamePrefixes.add(prefix);
-        PlainLockWarning.logIfGracePeriodIsSet(holdfast, "HoldfastLockProvider", "new HoldfastLockProvider(holdfast)");
     }
 
     @Override
@@ -73,6 +74,7 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
                 ? LeaseOptions.defaults()
                 : LeaseOptions.defaults().withMinimumHold(atLeast);
         String name = prefix == null ? configuration.getName() : prefix + configuration.getName();
+        if (prefix != null) warning.check(holdfast, name);
         AdaptedLock lock = new AdaptedLock(holdfast, name, prefix != null, options);
         return lock.acquireFor(configuration.getLockAtMostFor(), AdaptedLock::tryAcquire)
                 .map(lease -> new Held(configuration, lease));

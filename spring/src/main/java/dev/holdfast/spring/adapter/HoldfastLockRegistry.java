@@ -45,6 +45,8 @@ public final class HoldfastLockRegistry
     private final String registryKey;
     private final boolean plain;
     private final LeaseOptions options;
+    private final PlainLockWarning warning =
+            new PlainLockWarning("HoldfastLockRegistry", "new HoldfastLockRegistry(holdfast, registryKey)");
 
     /** What each thread holds, by the name of the lock. */
     @SuppressWarnings("ThreadLocalUsage") // Two registries may be over two servers.
@@ -67,9 +69,6 @@ public final class HoldfastLockRegistry
         this.plain = plain;
         this.options = LeaseOptions.defaults().withDuration(expireAfter);
         NamePrefixes.add(registryKey + ':');
-        if (plain)
-            PlainLockWarning.logIfGracePeriodIsSet(
-                    holdfast, "HoldfastLockRegistry", "new HoldfastLockRegistry(holdfast, registryKey)");
     }
 
     /**
@@ -254,6 +253,7 @@ public final class HoldfastLockRegistry
 
         private <X extends Exception> @Nullable ThreadHold acquire(
                 @Nullable Duration timeToLive, AdaptedLock.Acquiring<X> acquiring) throws X {
+            if (plain) warning.check(holdfast, name);
             AdaptedLock lock = new AdaptedLock(holdfast, name, plain, options);
             Optional<Lease> lease = timeToLive == null ? acquiring.from(lock) : lock.acquireFor(timeToLive, acquiring);
             return lease.map(held -> new ThreadHold(held, timeToLive)).orElse(null);

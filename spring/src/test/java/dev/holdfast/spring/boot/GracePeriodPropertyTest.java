@@ -75,6 +75,17 @@ final class GracePeriodPropertyTest {
     }
 
     @Test
+    void theyAlsoWarnOverAnApplicationsOwnClient() {
+        try (Logs logs = Logs.of("dev.holdfast.spring");
+                Holdfast own = Holdfast.builder(RedisServer.shared().uri())
+                        .gracePeriod(Duration.ofSeconds(10))
+                        .connect()) {
+            takePlainLocks(own);
+            assertThat(logs.warnings()).hasSize(2);
+        }
+    }
+
+    @Test
     void noAdapterWarnsWithoutAPositivePeriod() {
         assertThat(warnings(GracePeriodPropertyTest::takePlainLocks)).isEmpty();
         assertThat(warnings(GracePeriodPropertyTest::takePlainLocks, "holdfast.grace-period=0s"))

@@ -1,0 +1,8 @@
+package dev.holdfast.lock.internal;
+
+/** A lock that no grace period covers. */
+public interface UnprotectedLock {
+
+    /** {@return whether the application has set a positive grace period for the client of this lock} */
+    boolean isGracePeriodSet();
+}
