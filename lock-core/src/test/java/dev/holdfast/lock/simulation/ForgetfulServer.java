@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** A model of the lock and semaphore scripts, on a server whose successor lacks the last writes, or all of them. */
+/** A model of the lock, semaphore and read/write scripts, on a server whose successor lacks the last writes, or all of them. */
 final class ForgetfulServer {
 
     private static final class Name {
@@ -27,19 +28,33 @@ final class ForgetfulServer {
         final Set<OwnerId> queue = new LinkedHashSet<>();
         long fence;
 
+        /** The fence to which readers' reclaims have raised it, and the last number before them. */
+        long raisedTo;
+
+        long raisedFrom;
+
         Name copy() {
             Name copy = new Name();
             copy.holders.putAll(holders);
             copy.queue.addAll(queue);
             copy.fence = fence;
+            copy.raisedTo = raisedTo;
+            copy.raisedFrom = raisedFrom;
             return copy;
         }
 
         boolean admits(OwnerId owner) {
+            if (owner.mode().kind() == Kind.READ)
+                return holders.keySet().stream().allMatch(each -> each.mode().kind() == Kind.READ);
             int held = holders.keySet().stream()
                     .mapToInt(each -> each.mode().weight())
                     .sum();
             return held + owner.mode().weight() <= Math.max(1, owner.mode().size());
+        }
+
+        /** The last number that is evidence against this owner's reclaim. */
+        long issued(OwnerId owner) {
+            return owner.mode().kind() == Kind.READ && raisedTo == fence ? raisedFrom : fence;
         }
     }
 
@@ -50,24 +65,35 @@ final class ForgetfulServer {
     private final Map<String, Name> names = new LinkedHashMap<>();
     private final Deque<Write> writes = new ArrayDeque<>();
     private int process;
+    private History history = History.NONE;
 
     ForgetfulServer(GraceSimulation run) {
         this.run = run;
     }
 
     Identity identity() {
-        return new Identity(
-                "s" + process, "s" + process, "", History.NONE, Duration.ofMillis(run.millisSinceFailover()), true);
+        Duration uptime = Duration.ofMillis(run.millisSinceFailover());
+        return new Identity("s" + process, "s" + process, "", history, uptime, true);
     }
 
     void restartEmpty() {
         run.record(GraceEvent.EMPTY_RESTART);
         names.clear();
-        promoteReplica(0, 0);
+        replace(History.NONE, 0, 0);
+    }
+
+    void restartFromSnapshot(long ageMillis) {
+        run.record(GraceEvent.RESTART_FROM_SNAPSHOT);
+        replace(History.INHERITED, Integer.MAX_VALUE, ageMillis);
     }
 
     /** The replica lacks up to so many writes, but none that is older than its lag. */
     void promoteReplica(int lostWrites, long lagMillis) {
+        replace(History.REPLICA, lostWrites, lagMillis);
+    }
+
+    private void replace(History successor, int lostWrites, long lagMillis) {
+        history = successor;
         for (int i = 0;
                 i < lostWrites && !writes.isEmpty() && run.now() - writes.getLast().at < lagMillis * 1_000_000;
                 i++) {
@@ -81,6 +107,12 @@ final class ForgetfulServer {
 
     Set<OwnerId> holders(String name) {
         return read(name).holders.keySet();
+    }
+
+    /** Whether the client holds the name here, or has a queue entry that may be granted again. */
+    boolean knows(String name, GraceClient client) {
+        return Stream.concat(holders(name).stream(), read(name).queue.stream())
+                .anyMatch(owner -> run.client(owner) == client);
     }
 
     /** A stale queue entry is granted the name too, but only for its claim. */
@@ -120,6 +152,20 @@ final class ForgetfulServer {
         return isRepeated || vacate(name, owner) ? acquire(name, next, lease, true) : new Reply.NotHolder();
     }
 
+    Reply convert(String name, OwnerId owner, OwnerId next, Duration lease) {
+        if (holders(name).contains(next)) return acquire(name, next, lease, false);
+        if (!holders(name).contains(owner)) return new Reply.NotHolder();
+        if (holders(name).size() > 1 && next.mode().kind() == Kind.WRITE)
+            return new Reply.Busy(fence(name), Duration.ZERO);
+        Name state =
+                write(name, next.mode().kind() == Kind.WRITE ? GraceEvent.LOST_UPGRADE : GraceEvent.LOST_DOWNGRADE);
+        state.holders.remove(owner);
+        extend(state, next, lease);
+        long grant = mint(state);
+        grantQueue(name, next, Duration.ZERO);
+        return new Reply.Granted(grant);
+    }
+
     boolean renew(String name, OwnerId owner, Duration lease) {
         if (!holders(name).contains(owner)) return false;
         extend(write(name, GraceEvent.LOST_RENEWAL), owner, lease);
@@ -134,8 +180,19 @@ final class ForgetfulServer {
 
     boolean leave(String name, OwnerId owner) {
         boolean held = vacate(name, owner);
-        if (held) grantQueue(name, owner, Duration.ZERO);
+        if (held || owner.mode().kind() != Kind.LOCK) grantQueue(name, owner, Duration.ZERO);
         return held;
+    }
+
+    boolean leaveAfter(String name, OwnerId owner, Duration delay) {
+        if (!holders(name).contains(owner)) return false;
+        write(name, GraceEvent.LOST_RELEASE).holders.put(owner, run.now() + delay.toNanos());
+        return true;
+    }
+
+    /** As lock_leave_unwaited.lua and share_leave_unwaited.lua. */
+    boolean isUnwaited(String name, OwnerId owner) {
+        return holders(name).contains(owner) && read(name).queue.isEmpty();
     }
 
     boolean vacate(String name, OwnerId owner) {
@@ -144,11 +201,10 @@ final class ForgetfulServer {
                 && write(name, GraceEvent.LOST_RELEASE).holders.remove(owner) != null;
     }
 
-    /** As lock_reclaim.lua and share_reclaim.lua. */
+    /** As lock_reclaim.lua, share_reclaim.lua and rw_reclaim.lua. */
     Outcome reclaim(Reclaim request, int epoch) {
         Name state = read(request.name());
         Outcome outcome = judge(state, request, epoch);
-        if (outcome == Outcome.LOST) run.record(GraceEvent.RECLAIM_REFUSED);
         if (outcome == Outcome.LOST || request.lease().isZero()) return outcome;
         write(request.name(), GraceEvent.LOST_RECLAIM);
         if (outcome == Outcome.RECLAIMED)
@@ -156,22 +212,32 @@ final class ForgetfulServer {
         if (outcome == Outcome.REPLACED) {
             run.record(GraceEvent.REPLACED);
             for (OwnerId older : state.holders.keySet())
-                run.client(older).link.publish(to -> to.revoked(request.name(), older, "failover"));
+                run.client(older).link.publish(to -> to.revoked(request.name(), older, ""));
             state.holders.clear();
         }
-        if (outcome != Outcome.HELD && request.owner().mode().kind() == Kind.LOCK) state.fence = request.lastGrant();
+        if (outcome != Outcome.HELD) raiseFence(state, request);
         state.queue.remove(request.owner());
         extend(state, request.owner(), request.lease());
         return outcome;
     }
 
+    private static void raiseFence(Name state, Reclaim request) {
+        Kind kind = request.owner().mode().kind();
+        if (kind == Kind.LOCK) state.fence = request.lastGrant();
+        if (kind == Kind.LOCK || kind == Kind.SEMAPHORE || state.fence >= request.grant()) return;
+        if (kind == Kind.READ) {
+            state.raisedFrom = state.issued(request.owner());
+            state.raisedTo = request.grant();
+        }
+        state.fence = request.grant();
+    }
+
     private static Outcome judge(Name state, Reclaim request, int epoch) {
         if (state.holders.containsKey(request.owner())) return Outcome.HELD;
         if (request.epoch() >= epoch) return Outcome.LOST;
-        boolean isNewer = state.fence < request.grant();
-        if (request.owner().mode().kind() != Kind.LOCK) return isNewer ? Outcome.RECLAIMED : Outcome.LOST;
-        if (!state.holders.isEmpty()) return isNewer ? Outcome.REPLACED : Outcome.LOST;
-        return state.fence <= request.lastGrant() ? Outcome.RECLAIMED : Outcome.LOST;
+        if (state.issued(request.owner()) > request.lastGrant()) return Outcome.LOST;
+        if (request.owner().mode().kind() == Kind.SEMAPHORE || state.admits(request.owner())) return Outcome.RECLAIMED;
+        return state.fence < request.grant() ? Outcome.REPLACED : Outcome.LOST;
     }
 
     /** Returns the number of the caller's own grant, or 0. */

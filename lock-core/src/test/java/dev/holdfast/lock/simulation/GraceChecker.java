@@ -1,6 +1,8 @@
 package dev.holdfast.lock.simulation;
 
 import dev.holdfast.lock.PermitLease;
+import dev.holdfast.lock.internal.KnownServers.History;
+import dev.holdfast.lock.internal.KnownServers.Identity;
 import dev.holdfast.lock.spi.OwnerId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,13 +14,20 @@ import java.util.function.BooleanSupplier;
 /**
  * The promise of the grace period: a holder that is in time keeps its lease, nobody else enters, tokens increase, and nothing
  * that was released stays taken. A late holder may be overtaken, but has to find that out when it is back.
+ *
+ * <p>With the default policy a restart starts no pause, and the holders whose leases it has lost are notified.
  */
 final class GraceChecker {
 
     /** Time to repeat a release at a new server. */
     private static final long RELEASE_MILLIS = 1000;
 
-    private record Hold(GraceClient client, String name, long token, BooleanSupplier isHeld) {}
+    /** @param isShared true for a reader, and for a writer during its downgrade */
+    private record Hold(
+            GraceClient client, String name, long token, BooleanSupplier isShared, BooleanSupplier isHeld) {}
+
+    /** A caller that has neither released its lease nor been notified of a loss, for as long as the condition holds. */
+    private record Worker(GraceClient client, String name, BooleanSupplier isWorking) {}
 
     private record PermitHold(GraceClient client, PermitLease lease) {}
 
@@ -26,18 +35,44 @@ final class GraceChecker {
     private final List<Hold> holds = new ArrayList<>();
     private final List<PermitHold> permits = new ArrayList<>();
     private final Map<String, Long> lastTokens = new HashMap<>();
+    private final Map<String, Long> lastExclusiveTokens = new HashMap<>();
+    private final List<Worker> workers = new ArrayList<>();
+    private final List<Worker> toNotify = new ArrayList<>();
     private final Map<String, Map<OwnerId, Long>> releases = new LinkedHashMap<>();
 
     GraceChecker(GraceSimulation run) {
         this.run = run;
     }
 
-    void locked(GraceClient client, String name, long token, BooleanSupplier isHeld) {
-        run.log(client + " holds " + name + " with " + token);
-        if (token <= lastTokens.getOrDefault(name, 0L) && !client.isExcused())
-            run.fail(client + " got an old token for " + name);
+    void locked(GraceClient client, String name, long token, BooleanSupplier isShared, BooleanSupplier isHeld) {
+        Hold hold = new Hold(client, name, token, isShared, isHeld);
+        run.log(client + (isShared.getAsBoolean() ? " reads " : " holds ") + name + " with " + token);
+        if (token <= lastRivalToken(hold) && !client.isExcused()) run.fail(client + " got an old token for " + name);
         lastTokens.merge(name, token, Math::max);
-        holds.add(new Hold(client, name, token, isHeld));
+        if (!isShared.getAsBoolean()) lastExclusiveTokens.merge(name, token, Math::max);
+        holds.add(hold);
+    }
+
+    private long lastRivalToken(Hold hold) {
+        return (hold.isShared.getAsBoolean() ? lastExclusiveTokens : lastTokens).getOrDefault(hold.name, 0L);
+    }
+
+    void working(GraceClient client, String name, BooleanSupplier isWorking) {
+        workers.add(new Worker(client, name, isWorking));
+    }
+
+    /** The server has restarted under clients with the default policy. */
+    void restarted() {
+        for (Worker worker : workers) {
+            if (run.server.knows(worker.name, worker.client)) continue;
+            run.record(GraceEvent.LEASE_LOST_IN_RESTART);
+            toNotify.add(worker);
+        }
+    }
+
+    void found(GraceClient client, Identity server, long waitNanos) {
+        if (run.policy.isDefault() && server.history() != History.REPLICA && waitNanos > 0)
+            run.fail(client + " pauses without a promotion");
     }
 
     void tookPermits(GraceClient client, PermitLease lease) {
@@ -52,10 +87,19 @@ final class GraceChecker {
         releases.computeIfAbsent(name, absent -> new HashMap<>()).putIfAbsent(owner, run.now());
     }
 
+    boolean isReleased(String name, OwnerId owner) {
+        return releases.getOrDefault(name, Map.of()).containsKey(owner);
+    }
+
     void check() {
+        workers.removeIf(worker -> !worker.isWorking.getAsBoolean());
+        toNotify.retainAll(workers);
+        for (Worker worker : toNotify)
+            if (!worker.client.isExcused())
+                run.fail(worker.client + " was not notified that a restart has lost " + worker.name);
         holds.removeIf(hold -> !hold.isHeld.getAsBoolean());
         for (Hold hold : holds)
-            if (hold.token < lastTokens.get(hold.name) && !hold.client.isExcused())
+            if (hold.token < lastRivalToken(hold) && !hold.client.isExcused())
                 run.fail(hold.client + " holds " + hold.name + ", although a second holder has entered");
         permits.removeIf(hold -> !hold.lease.isHeld());
         int held = permits.stream()

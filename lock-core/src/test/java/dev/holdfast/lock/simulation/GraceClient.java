@@ -1,12 +1,15 @@
 package dev.holdfast.lock.simulation;
 
+import dev.holdfast.lock.DistributedReadWriteLock;
 import dev.holdfast.lock.EngineAccess;
 import dev.holdfast.lock.Lease;
+import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.MultiLease;
+import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.PermitLease;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.election.ElectionAccess;
@@ -14,16 +17,21 @@ import dev.holdfast.lock.election.LeaderElection;
 import dev.holdfast.lock.election.LeaderListener;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.GraceWait;
 import dev.holdfast.lock.testing.ClientClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 
 /** One JVM of a {@link GraceSimulation}: the real engine with a grace period, and its callers. */
 @SuppressWarnings("FutureReturnValueIgnored") // a caller that fails never finishes, which fails the run
 final class GraceClient {
+
+    /** The minimum hold of a try that cannot sit out a pause. */
+    private static final Duration JOB = Duration.ofSeconds(1);
 
     final ClientClock clock;
     final GraceLink link;
@@ -42,7 +50,6 @@ final class GraceClient {
         clock = new ClientClock(run.time);
         link = new GraceLink(run, this);
         locks = EngineAccess.withClientId(Locks.builder(new GraceStore(run, this)), id, run.random::nextLong)
-                .gracePeriod(GraceSimulation.PERIOD)
                 .time(clock)
                 .callbacks(Runnable::run)
                 .build();
@@ -106,7 +113,10 @@ final class GraceClient {
         LeaseOptions options = LeaseOptions.defaults().withDuration(GraceSimulation.LEASE);
         Duration wait = Duration.ofMillis(someMillis());
         switch (run.workload) {
-            case LOCKS -> use(locks.lock(name, options).tryAcquireAsync(wait));
+            case LOCKS -> {
+                if (run.random.nextInt(4) > 0) use(locks.lock(name, options).tryAcquireAsync(wait));
+                else use(locks.lock(name, options.withMinimumHold(JOB)).tryAcquireAsync(), false, JOB.toMillis());
+            }
             case RETAINED_LOCKS ->
                 use(locks.lock(name, options.withRetention(Duration.ofSeconds(5)))
                         .tryAcquireAsync(wait));
@@ -116,32 +126,110 @@ final class GraceClient {
                 use(locks.semaphore("permits", GraceSimulation.PERMITS)
                         .withOptions(options)
                         .tryAcquireAsync(1 + which, wait));
+            case READ_WRITE_LOCKS -> {
+                boolean reads = run.random.nextInt(3) > 0;
+                DistributedReadWriteLock lock = readWriteLock(name);
+                use((reads ? lock.readLock() : lock.writeLock()).tryAcquireAsync(wait), reads, 0);
+            }
             case LEADERSHIPS -> new Candidate(name, options).election.campaign();
         }
     }
 
+    private DistributedReadWriteLock readWriteLock(String name) {
+        return locks.readWriteLock(name).withOptions(LeaseOptions.defaults().withDuration(GraceSimulation.LEASE));
+    }
+
     private <L extends Lease> void use(CompletionStage<Optional<L>> call) {
+        use(call, false, 0);
+    }
+
+    private <L extends Lease> void use(CompletionStage<Optional<L>> call, boolean reads, long minimumMillis) {
         call.whenComplete((lease, failure) -> {
-            if (failure != null && !Failures.isTransient(Futures.cause(failure))) run.fail(this + " got " + failure);
-            if (failure == null && lease.isPresent()) hold(lease.get());
+            if (failure != null) checkFailure(failure);
+            if (failure == null && lease.isPresent()) new Holder(lease.get(), reads).work(minimumMillis);
             else next();
         });
     }
 
-    private void hold(Lease lease) {
-        for (Lease part : lease instanceof MultiLease all ? all.leases() : List.of(lease)) {
-            if (part instanceof LockLease lock)
-                run.checker.locked(this, lock.name(), lock.fencingToken(), lock::isHeld);
-            else run.checker.tookPermits(this, (PermitLease) part);
+    private void checkFailure(Throwable failure) {
+        if (!Failures.isTransient(Futures.cause(failure)) || (run.policy.isDefault() && GraceWait.of(failure) != null))
+            run.fail(this + " got " + failure);
+    }
+
+    /** Works under one lease, and then releases or converts it. */
+    private final class Holder {
+
+        private final Lease lease;
+        private final boolean reads;
+        private final CompletableFuture<LossCause> lost;
+        private boolean isConverting;
+        private boolean hasEnded;
+
+        Holder(Lease lease, boolean reads) {
+            this.lease = lease;
+            this.reads = reads;
+            lost = lease.whenLost().toCompletableFuture();
+            lost.thenAccept(cause -> {
+                if (!isConverting) reportLoss(cause);
+            });
+            for (Lease part : lease instanceof MultiLease all ? all.leases() : List.of(lease)) {
+                if (part instanceof LockLease lock)
+                    run.checker.locked(
+                            GraceClient.this,
+                            lock.name(),
+                            lock.fencingToken(),
+                            () -> reads || isConverting,
+                            lock::isHeld);
+                else run.checker.tookPermits(GraceClient.this, (PermitLease) part);
+                run.checker.working(GraceClient.this, part.name(), () -> !hasEnded && !lost.isDone());
+            }
         }
-        CompletableFuture<LossCause> lost = lease.whenLost().toCompletableFuture();
-        lost.thenAccept(cause -> run.checker.lost(this, cause));
-        after(
-                someMillis(),
-                () -> lease.releaseAsync().thenAccept(outcome -> {
-                    if (outcome != ReleaseOutcome.RELEASED && !lost.isDone()) run.checker.lost(this, outcome);
-                    next();
-                }));
+
+        void work(long minimumMillis) {
+            boolean converts = run.workload == GraceSimulation.Workload.READ_WRITE_LOCKS && run.random.nextBoolean();
+            after(minimumMillis + someMillis(), converts ? this::convert : this::release);
+        }
+
+        private void convert() {
+            if (!lease.isHeld()) {
+                release();
+                return;
+            }
+            isConverting = true;
+            DistributedReadWriteLock lock = readWriteLock(lease.name());
+            CompletionStage<Optional<LockLease>> call = reads
+                    ? lock.tryUpgradeAsync((LockLease) lease, Duration.ofMillis(someMillis() / 4))
+                    : lock.downgradeAsync((LockLease) lease).thenApply(Optional::of);
+            call.whenComplete((converted, failure) -> {
+                if (failure == null && converted.isPresent()) {
+                    hasEnded = true;
+                    new Holder(converted.get(), !reads).work(0);
+                } else if (failure != null && Futures.cause(failure) instanceof OutcomeUnknownException) {
+                    // A conversion without a reply costs the lease, with or without a failover.
+                    hasEnded = true;
+                    lease.releaseAsync().thenRun(GraceClient.this::next);
+                } else {
+                    isConverting = false;
+                    if (lost.isDone()) reportLoss(lost.join());
+                    if (failure != null && !(Futures.cause(failure) instanceof LeaseLostException))
+                        checkFailure(failure);
+                    after(someMillis() / 4, this::release);
+                }
+            });
+        }
+
+        private void release() {
+            hasEnded = true;
+            lease.releaseAsync().thenAccept(outcome -> {
+                if (outcome != ReleaseOutcome.RELEASED && !lost.isDone()) run.checker.lost(GraceClient.this, outcome);
+                next();
+            });
+        }
+
+        private void reportLoss(LossCause cause) {
+            if (cause == LossCause.REVOKED) run.fail(GraceClient.this + " is told of a forced release");
+            run.checker.lost(GraceClient.this, cause);
+        }
     }
 
     /** Leads once, and resigns. */
@@ -164,7 +252,9 @@ final class GraceClient {
         @Override
         public void onElected(long epoch) {
             term = epoch;
-            run.checker.locked(GraceClient.this, name, epoch, () -> term == epoch && election.isLeader());
+            BooleanSupplier leads = () -> term == epoch && election.isLeader();
+            run.checker.locked(GraceClient.this, name, epoch, () -> false, leads);
+            run.checker.working(GraceClient.this, name, leads);
             if (!hasLed) after(someMillis(), () -> election.resignAsync().thenRun(GraceClient.this::next));
             hasLed = true;
         }

@@ -1,5 +1,7 @@
 package dev.holdfast.lock.simulation;
 
+import dev.holdfast.lock.internal.GracePolicy;
+import dev.holdfast.lock.internal.KnownServers.History;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.testing.VirtualTime;
 import java.time.Duration;
@@ -11,7 +13,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 
-/** One deterministic run of clients with a grace period, through a series of failovers and empty restarts. */
+/**
+ * One deterministic run of clients with a grace period, through a series of failovers and restarts. An even seed sets a period, and an
+ * odd one has the default policy.
+ */
 final class GraceSimulation {
 
     enum Workload {
@@ -19,10 +24,11 @@ final class GraceSimulation {
         RETAINED_LOCKS,
         MULTI_LOCKS,
         LEADERSHIPS,
-        PERMITS
+        PERMITS,
+        READ_WRITE_LOCKS
     }
 
-    static final Duration PERIOD = Duration.ofSeconds(3);
+    static final Duration PERIOD = GracePolicy.DEFAULT.period();
     static final Duration LEASE = Duration.ofSeconds(9);
     static final int PERMITS = 4;
 
@@ -30,7 +36,11 @@ final class GraceSimulation {
     private static final int LOG_LINES = Integer.getInteger("holdfast.simulation.lines", 120);
     private static final int MAX_STEPS = 200_000;
 
+    /** Time for a holder to reconnect or probe, and to revalidate its lease. */
+    private static final long NOTICE_MILLIS = 1500;
+
     final Workload workload;
+    final GracePolicy policy;
     final Random random;
     final VirtualTime time = new VirtualTime();
     final ForgetfulServer server = new ForgetfulServer(this);
@@ -41,11 +51,13 @@ final class GraceSimulation {
     private final Set<GraceEvent> events = EnumSet.noneOf(GraceEvent.class);
     private final Deque<String> log = new ArrayDeque<>();
     private long failedOverAt;
+    private boolean isUnprotected;
     private String violation;
 
     GraceSimulation(Workload workload, long seed) {
         this.workload = workload;
         this.seed = seed;
+        policy = seed % 2 == 0 ? GracePolicy.explicit(PERIOD) : GracePolicy.DEFAULT;
         random = new Random(seed * 0x9E3779B97F4A7C15L + workload.name().hashCode());
         // The jitter of the engine comes from here.
         ((Random) time.random()).setSeed(seed);
@@ -67,25 +79,49 @@ final class GraceSimulation {
     private void failOver(boolean isSecond) {
         if (isOver()) return;
         if (isSecond) record(GraceEvent.FAILOVER_DURING_WAIT);
-        switch (random.nextInt(4)) {
+        switch (random.nextInt(policy.isDefault() ? 8 : 5)) {
             case 0 -> server.restartEmpty();
-            case 1 -> server.promoteReplica(Integer.MAX_VALUE, random.nextInt(12_000));
+            case 1 -> server.restartFromSnapshot(random.nextInt(12_000));
+            case 2, 5, 6 -> server.promoteReplica(Integer.MAX_VALUE, random.nextInt(12_000));
             default -> server.promoteReplica(1 + random.nextInt(4), 12_000);
         }
         // Two new servers within a second on one connection look like a sharding proxy.
         boolean mayBeHidden = !isSecond && clients.values().stream().allMatch(client -> client.hasKnownServerFor(1000));
         failedOverAt = now();
-        if (mayBeHidden && random.nextInt(5) == 0) record(GraceEvent.FAILOVER_WITHOUT_RECONNECT);
+        isUnprotected = false;
+        boolean isDefaultRestart = policy.isDefault() && server.identity().history() != History.REPLICA;
+        // The default finds a hidden restart only with the next renewal, as a client without a grace period does.
+        boolean isHidden = mayBeHidden && !isDefaultRestart && random.nextInt(5) == 0;
+        if (isHidden) record(GraceEvent.FAILOVER_WITHOUT_RECONNECT);
         else clients.values().forEach(client -> client.link.cut(20 + random.nextInt(800)));
+        if (isDefaultRestart) checker.restarted();
+        if (isDefaultRestart || (policy.isDefault() && isHidden)) suspendPromise();
 
         if (!isSecond && random.nextInt(4) == 0) {
-            after(random.nextInt(3000), () -> failOver(true));
+            after(random.nextInt(3000), () -> {
+                // It could erase the evidence against a holder that was overtaken.
+                if (isUnprotected) after(4000, () -> failOver(false));
+                else failOver(true);
+            });
             return;
         }
         // Another failover could erase the evidence against a late holder.
         boolean hasLateClient = random.nextInt(3) == 0;
         if (hasLateClient) delay(clients.get("c1"));
         after((hasLateClient ? 15_000 : 4000) + random.nextInt(12_000), () -> failOver(false));
+    }
+
+    /** A try with a minimum hold has asked during the pause, and may overtake a holder that has not reclaimed yet. */
+    void pauseSkipped() {
+        record(GraceEvent.PAUSE_SKIPPED);
+        if (!policy.isDefault()) fail("a request has skipped the wait of an explicit period");
+        suspendPromise();
+    }
+
+    /** For a case that the default policy does not cover. Each holder still has to notice its loss in time. */
+    private void suspendPromise() {
+        isUnprotected = true;
+        clients.values().forEach(client -> client.excuseFor(NOTICE_MILLIS - millisSinceFailover()));
     }
 
     private void delay(GraceClient client) {
@@ -132,7 +168,8 @@ final class GraceSimulation {
     /** Notes the first violation. It is thrown after the current step, because the engine catches what callbacks throw. */
     void fail(String message) {
         if (violation != null) return;
-        violation = workload + ", seed " + seed + " after " + now() / 1_000_000 + " ms: " + message + "\n"
-                + String.join("\n", log) + "\nReplay with -Dholdfast.simulation.first=" + seed;
+        violation = workload + (policy.isDefault() ? " by default" : " with a period") + ", seed " + seed + " after "
+                + now() / 1_000_000 + " ms: " + message + "\n" + String.join("\n", log)
+                + "\nReplay with -Dholdfast.simulation.first=" + seed;
     }
 }

@@ -1,14 +1,10 @@
 package dev.holdfast.lock.simulation;
 
 import dev.holdfast.lock.Subject;
-import dev.holdfast.lock.internal.GracePolicy;
-import dev.holdfast.lock.internal.GraceWait;
 import dev.holdfast.lock.internal.KnownServers;
-import dev.holdfast.lock.internal.KnownServers.Identity;
-import dev.holdfast.lock.internal.KnownServers.Server;
 import dev.holdfast.lock.internal.ReclaimingStore;
-import dev.holdfast.lock.internal.Shard;
 import dev.holdfast.lock.memory.InMemoryLeaseStore;
+import dev.holdfast.lock.simulation.GraceServerCheck.Type;
 import dev.holdfast.lock.spi.GrantListener;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.LeaseInspector;
@@ -23,64 +19,50 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.IntFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** One client's view of the {@link ForgetfulServer}. It uses the real {@link KnownServers} as the Redis store does. */
+/** One client's view of the {@link ForgetfulServer}. Its commands go through a {@link GraceServerCheck}. */
 final class GraceStore implements ReclaimingStore {
-
-    /** The result is null if the server check has stopped the command. */
-    private record Checked<T>(T result, Identity server) {
-        @Override
-        public String toString() {
-            return (result == null ? "stopped" : result) + " at " + server.id();
-        }
-    }
 
     private final GraceSimulation run;
     private final GraceClient client;
     private final ForgetfulServer server;
-    private final KnownServers servers;
+    private final GraceServerCheck check;
 
     /** Until when each owner may rely on its lease, by the replies that this client has received. */
-    private final Map<OwnerId, Long> deadlines = new HashMap<>();
+    private final Map<OwnerId, Long> deadlines;
+
+    /** False for the {@link #unchecked} view, which is only used to acquire. */
+    private final boolean isChecked;
+
+    private boolean hasRehearsed;
 
     GraceStore(GraceSimulation run, GraceClient client) {
+        this(run, client, new GraceServerCheck(run, client), new HashMap<>(), true);
+    }
+
+    private GraceStore(
+            GraceSimulation run,
+            GraceClient client,
+            GraceServerCheck check,
+            Map<OwnerId, Long> deadlines,
+            boolean isChecked) {
         this.run = run;
         this.client = client;
         this.server = run.server;
-        this.servers = new KnownServers(GracePolicy.explicit(GraceSimulation.PERIOD), client.clock);
+        this.check = check;
+        this.deadlines = deadlines;
+        this.isChecked = isChecked;
     }
 
-    private <T> CompletableFuture<T> checked(String what, boolean mayGrant, IntFunction<T> inEpoch) {
-        Map<String, Server> snapshot = servers.snapshot();
-        Server known = snapshot.get("");
-        if (mayGrant && known != null && servers.remaining(known) > 0) {
-            run.record(GraceEvent.WAIT);
-            return CompletableFuture.failedFuture(
-                    servers.refusal(known.identity().id()));
-        }
-        return client.link
-                .send(what, () -> {
-                    boolean isKnown = known != null
-                            && known.identity().id().equals(server.identity().id());
-                    return new Checked<T>(isKnown ? inEpoch.apply(known.epoch()) : null, server.identity());
-                })
-                .thenApply(reply -> {
-                    if (reply.result != null) return reply.result;
-                    if (servers.found(reply.server, Shard.NONE, true, snapshot)) client.foundServer();
-                    if (!servers.isEnabled()) run.fail(client + " has switched its grace period off");
-                    throw servers.refusal(reply.server.id());
-                });
-    }
-
-    /** For a command that does not wait, and is repeated at a server that was unknown. */
-    private <T> CompletableFuture<T> upkeep(String what, IntFunction<T> inEpoch) {
-        return checked(what, false, inEpoch)
-                .exceptionallyCompose(failure -> GraceWait.of(failure) == null
-                        ? CompletableFuture.failedFuture(failure)
-                        : upkeep(what, inEpoch));
+    private <T> CompletableFuture<T> granting(String what, Supplier<T> script) {
+        if (isChecked) return check.send(what, Type.ACQUISITION, (epoch, grants) -> script.get());
+        return client.link.send("despite the pause " + what, () -> {
+            run.pauseSkipped();
+            return script.get();
+        });
     }
 
     private <T> CompletableFuture<T> leasing(
@@ -94,24 +76,23 @@ final class GraceStore implements ReclaimingStore {
 
     @Override
     public KnownServers servers() {
-        return servers;
+        return check.servers;
     }
 
     @Override
     public boolean probe(Stream<Subject> held) {
-        survey();
+        check.probeShard();
         return true;
     }
 
     @Override
     public LeaseStore unchecked() {
-        throw notModelled();
+        return new GraceStore(run, client, check, deadlines, false);
     }
 
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // the next probe repeats a failed one
     public void survey() {
-        checked("probe", false, epoch -> true).whenComplete((done, failure) -> servers.surveyed());
+        check.probeAll();
     }
 
     @Override
@@ -121,20 +102,33 @@ final class GraceStore implements ReclaimingStore {
 
     private CompletionStage<Outcome> reclaim(Reclaim request) {
         if (run.now() >= deadlines.get(request.owner())) run.fail(client + " reclaims an expired lease");
+        if (request.lease().isZero() && !run.checker.isReleased(request.name(), request.owner()))
+            return rehearse(request);
         return leasing(
                 List.of(request.owner()),
                 request.lease(),
                 outcome -> outcome != Outcome.LOST,
-                checked(request.toString(), false, epoch -> {
-                            // A missing permit at or below the fence is outside the promise.
+                check.sendOnce(request.toString(), (epoch, grants) -> {
+                            Outcome outcome = server.reclaim(request, epoch);
+                            if (outcome != Outcome.LOST) return outcome;
+                            run.record(GraceEvent.RECLAIM_REFUSED);
+                            // A missing permit is outside the promise if a grant has followed its last confirmation.
                             if (request.owner().mode().kind() == Kind.SEMAPHORE
-                                    && request.grant() <= server.fence(request.name())) client.excuseFor(100);
-                            return server.reclaim(request, epoch);
+                                    && server.fence(request.name()) > request.lastGrant()) client.excuseFor(100);
+                            return outcome;
                         })
                         .whenComplete((outcome, failure) -> {
                             // A release that was never reclaimed reports a loss if it cannot rule one out.
                             if (failure != null && request.lease().isZero()) client.excuseFor(1000);
                         }));
+    }
+
+    /** A dry run that no release has asked for. It excuses nothing. */
+    private CompletionStage<Outcome> rehearse(Reclaim request) {
+        if (hasRehearsed) run.fail(client + " rehearses a second reclaim");
+        hasRehearsed = true;
+        run.record(GraceEvent.REHEARSAL);
+        return check.sendOnce(request.toString(), (epoch, grants) -> server.reclaim(request, epoch));
     }
 
     @Override
@@ -143,7 +137,7 @@ final class GraceStore implements ReclaimingStore {
                 List.of(owner),
                 lease,
                 Reply.Granted.class::isInstance,
-                checked("acquire " + name + " " + owner, true, epoch -> server.acquire(name, owner, lease, queue)));
+                granting("acquire " + name + " " + owner, () -> server.acquire(name, owner, lease, queue)));
     }
 
     @Override
@@ -152,7 +146,7 @@ final class GraceStore implements ReclaimingStore {
                 owners,
                 lease,
                 grants -> !grants.isEmpty(),
-                checked("acquire " + names + " " + owners, true, epoch -> server.acquireAll(names, owners, lease)));
+                granting("acquire " + names + " " + owners, () -> server.acquireAll(names, owners, lease)));
     }
 
     @Override
@@ -162,7 +156,22 @@ final class GraceStore implements ReclaimingStore {
                 List.of(next),
                 lease,
                 Reply.Granted.class::isInstance,
-                checked("yield " + owner + " to " + next, true, epoch -> server.exchange(name, owner, next, lease)));
+                granting("yield " + owner + " to " + next, () -> server.exchange(name, owner, next, lease)));
+    }
+
+    /** One script, as in Redis. The inherited method may send a release and an acquisition. */
+    @Override
+    public CompletionStage<Reply> yield(String name, OwnerId owner, OwnerId next, Duration lease, Duration waited) {
+        return this.yield(name, owner, next, lease);
+    }
+
+    @Override
+    public CompletionStage<Reply> convert(String name, OwnerId owner, OwnerId next, Duration lease) {
+        return leasing(
+                List.of(next),
+                lease,
+                Reply.Granted.class::isInstance,
+                granting("convert " + owner + " to " + next, () -> server.convert(name, owner, next, lease)));
     }
 
     @Override
@@ -171,7 +180,7 @@ final class GraceStore implements ReclaimingStore {
                         List.of(owner),
                         lease,
                         held -> held,
-                        upkeep("renew " + owner, epoch -> server.renew(name, owner, lease)))
+                        check.send("renew " + owner, Type.RENEWAL, (epoch, grants) -> server.renew(name, owner, lease)))
                 .thenApply(held -> {
                     if (!held) client.renewalRefused();
                     return held;
@@ -181,17 +190,20 @@ final class GraceStore implements ReclaimingStore {
     @Override
     public CompletionStage<Boolean> leave(String name, OwnerId owner) {
         if (deadlines.containsKey(owner)) run.checker.releasing(name, owner);
-        return checked("leave " + owner, true, epoch -> server.leave(name, owner))
-                .exceptionallyCompose(failure -> {
-                    if (GraceWait.of(failure) == null) return CompletableFuture.failedFuture(failure);
-                    run.record(GraceEvent.RELEASE_DURING_WAIT);
-                    return upkeep("vacate " + owner, epoch -> server.vacate(name, owner));
-                });
+        return check.send("leave " + owner, Type.RELEASE, () -> server.isUnwaited(name, owner), (epoch, grants) -> {
+            if (!grants) run.record(GraceEvent.RELEASE_DURING_WAIT);
+            return grants ? server.leave(name, owner) : server.vacate(name, owner);
+        });
+    }
+
+    @Override
+    public CompletionStage<Boolean> leaveAfter(String name, OwnerId owner, Duration delay) {
+        return check.observe(client.link.send("leave later " + owner, () -> server.leaveAfter(name, owner, delay)));
     }
 
     @Override
     public CompletionStage<Boolean> raise(String name, OwnerId owner, long grant) {
-        return client.link.send("raise " + owner, () -> server.raise(name, owner, grant));
+        return check.observe(client.link.send("raise " + owner, () -> server.raise(name, owner, grant)));
     }
 
     @Override
@@ -203,16 +215,6 @@ final class GraceStore implements ReclaimingStore {
     public Subscription subscribe(String id, GrantListener listener) {
         client.link.subscribe(listener);
         return () -> {};
-    }
-
-    @Override
-    public CompletionStage<Boolean> leaveAfter(String name, OwnerId owner, Duration delay) {
-        throw notModelled();
-    }
-
-    @Override
-    public CompletionStage<Reply> convert(String name, OwnerId owner, OwnerId next, Duration lease) {
-        throw notModelled();
     }
 
     @Override
