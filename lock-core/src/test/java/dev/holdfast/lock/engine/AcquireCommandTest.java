@@ -16,7 +16,8 @@ class AcquireCommandTest extends PartFixture {
         OwnerId stale = newOwner();
         OwnerId owner = newOwner();
         acquire(stale);
-        new AcquireCommand(NAME, owner, List.of(stale), null, LEASE, false, time.nanos(), false, false, AskedAt.now(time))
+        new AcquireCommand(
+                        NAME, owner, List.of(stale), null, LEASE, false, time.nanos(), false, false, AskedAt.now(time))
                 .send(services, () -> isAbandoned, (reply, failure) -> {});
         assertThat(holds(stale)).isFalse();
         assertThat(holds(owner)).isEqualTo(!isAbandoned);
