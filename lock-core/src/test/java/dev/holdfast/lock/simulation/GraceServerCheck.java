@@ -23,7 +23,7 @@ final class GraceServerCheck {
         T run(int epoch, boolean grantsToWaiters);
     }
 
-    enum Type {
+    enum Treatment {
         /** Stopped during the wait. */
         ACQUISITION,
         /** Runs during the wait. */
@@ -52,14 +52,14 @@ final class GraceServerCheck {
         this.servers = new KnownServers(run.policy, client.clock);
     }
 
-    <T> CompletableFuture<T> send(String what, Type type, Script<T> script) {
-        return send(what, type, () -> false, script);
+    <T> CompletableFuture<T> send(String what, Treatment treatment, Script<T> script) {
+        return send(what, treatment, () -> false, script);
     }
 
     /** @param skipsCheck evaluated on the server, as the prelude of a release is */
-    <T> CompletableFuture<T> send(String what, Type type, BooleanSupplier skipsCheck, Script<T> script) {
-        if (type == Type.RENEWAL || servers.isInDoubt())
-            return observe(repeating(what, type == Type.ACQUISITION, skipsCheck, script, MAX_REPEATS));
+    <T> CompletableFuture<T> send(String what, Treatment treatment, BooleanSupplier skipsCheck, Script<T> script) {
+        if (treatment == Treatment.RENEWAL || servers.isInDoubt())
+            return observe(repeating(what, treatment == Treatment.ACQUISITION, skipsCheck, script, MAX_REPEATS));
         return observe(client.link.send("unchecked " + what, () -> script.run(0, true)));
     }
 

@@ -4,7 +4,7 @@ import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.KnownServers;
 import dev.holdfast.lock.internal.ReclaimingStore;
 import dev.holdfast.lock.memory.InMemoryLeaseStore;
-import dev.holdfast.lock.simulation.GraceServerCheck.Type;
+import dev.holdfast.lock.simulation.GraceServerCheck.Treatment;
 import dev.holdfast.lock.spi.GrantListener;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.LeaseInspector;
@@ -58,7 +58,7 @@ final class GraceStore implements ReclaimingStore {
     }
 
     private <T> CompletableFuture<T> granting(String what, Supplier<T> script) {
-        if (isChecked) return check.send(what, Type.ACQUISITION, (epoch, grants) -> script.get());
+        if (isChecked) return check.send(what, Treatment.ACQUISITION, (epoch, grants) -> script.get());
         return client.link.send("despite the pause " + what, () -> {
             run.pauseSkipped();
             return script.get();
@@ -180,7 +180,10 @@ final class GraceStore implements ReclaimingStore {
                         List.of(owner),
                         lease,
                         held -> held,
-                        check.send("renew " + owner, Type.RENEWAL, (epoch, grants) -> server.renew(name, owner, lease)))
+                        check.send(
+                                "renew " + owner,
+                                Treatment.RENEWAL,
+                                (epoch, grants) -> server.renew(name, owner, lease)))
                 .thenApply(held -> {
                     if (!held) client.renewalRefused();
                     return held;
@@ -190,10 +193,11 @@ final class GraceStore implements ReclaimingStore {
     @Override
     public CompletionStage<Boolean> leave(String name, OwnerId owner) {
         if (deadlines.containsKey(owner)) run.checker.releasing(name, owner);
-        return check.send("leave " + owner, Type.RELEASE, () -> server.isUnwaited(name, owner), (epoch, grants) -> {
-            if (!grants) run.record(GraceEvent.RELEASE_DURING_WAIT);
-            return grants ? server.leave(name, owner) : server.vacate(name, owner);
-        });
+        return check.send(
+                "leave " + owner, Treatment.RELEASE, () -> server.isUnwaited(name, owner), (epoch, grants) -> {
+                    if (!grants) run.record(GraceEvent.RELEASE_DURING_WAIT);
+                    return grants ? server.leave(name, owner) : server.vacate(name, owner);
+                });
     }
 
     @Override
