@@ -36,6 +36,8 @@ final class PausingStore implements ReclaimingStore {
     /** The number of acquisitions and conversions, including the refused ones. */
     int requests;
 
+    int renewals;
+
     private final LeaseStore data;
     private final TimeSource time;
     private final KnownServers servers;
@@ -132,6 +134,7 @@ final class PausingStore implements ReclaimingStore {
 
     @Override
     public CompletionStage<Boolean> renew(String name, OwnerId owner, Duration lease) {
+        renewals++;
         return data.renew(name, owner, lease);
     }
 

@@ -206,7 +206,7 @@ class StoppedClockTest {
         long end = 200 + PAUSE;
         until(1200);
         Call during = call(wanted, ofMillis(600));
-        until(end - 3);
+        until(end - 5);
         Call last = call(wanted, ofMillis(700));
         until(end + 100);
         Call after = call(wanted, ofMillis(800));
@@ -408,6 +408,15 @@ class StoppedClockTest {
         until(10_000);
         upgrade.wasRefusedAt(600 + PAUSE);
         assertThat(read.isHeld()).isTrue();
+    }
+
+    @Test
+    void aLeaseWhoseConversionIsInFlightIsRevalidatedAtTheNewServer() {
+        LockLease read = hold(Wanted.READ);
+        upgrade(read, SHORT);
+        store.promote();
+        until(100);
+        assertThat(store.renewals).isOne();
     }
 
     @Test
