@@ -168,10 +168,14 @@ final class GraceStore implements ReclaimingStore {
     @Override
     public CompletionStage<Reply> convert(String name, OwnerId owner, OwnerId next, Duration lease) {
         return leasing(
-                List.of(next),
-                lease,
-                Reply.Granted.class::isInstance,
-                granting("convert " + owner + " to " + next, () -> server.convert(name, owner, next, lease)));
+                        List.of(next),
+                        lease,
+                        Reply.Granted.class::isInstance,
+                        granting("convert " + owner + " to " + next, () -> server.convert(name, owner, next, lease)))
+                .thenApply(reply -> {
+                    if (reply instanceof Reply.Granted) run.checker.releasing(name, owner);
+                    return reply;
+                });
     }
 
     @Override
