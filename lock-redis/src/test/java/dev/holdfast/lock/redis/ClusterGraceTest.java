@@ -96,13 +96,13 @@ class ClusterGraceTest extends GraceFixture {
     void aNodeThatReturnsWithANewIdIsARestartWhichOnlyAnExplicitPeriodCovers() throws Exception {
         Locks explicit = client(ClientLibrary.chosen());
         Locks byDefault = defaultClient();
-        List<String> names = names(primary::equals).limit(2).toList();
+        List<String> names = names(primary::equals).limit(3).toList();
         LockLease kept = explicit.lock(names.get(0), LONG).acquire();
         LockLease lost = byDefault.lock(names.get(1), LONG).acquire();
         RedisServer added = cluster.replace(primary);
 
         until(() -> isTaken(added, names.get(0)));
-        assertWaits(explicit, names.get(0));
+        assertWaits(explicit, names.get(2));
         assertThat(kept.release()).isEqualTo(ReleaseOutcome.RELEASED);
         until(() -> catchThrowable(lost::renew) instanceof LeaseLostException);
         assertThat(Servers.of(byDefault).epoch()).isZero();
