@@ -69,16 +69,17 @@ abstract class MovingAddressFixture extends GraceFixture {
     final class Switch extends ForwardingTransport {
 
         private final RedisTransport other = opened(ClientLibrary.chosen().connect(second.uri()));
-        private final RedisTransport direct = opened(ClientLibrary.chosen().connect(first.uri()));
         volatile boolean isMoved;
-
-        /** Whether commands go on reaching the first server when the address moves. */
-        volatile boolean isPinned;
 
         private final Map<String, CompletableFuture<Boolean>> delays = new ConcurrentHashMap<>();
 
         Switch() {
             super(connect());
+        }
+
+        /** Begins at this server, and does not notice when the address moves. */
+        Switch(RedisServer server) {
+            super(ClientLibrary.chosen().connect(server.uri()));
         }
 
         /** The next run of this script waits until the result is completed. */
@@ -100,8 +101,7 @@ abstract class MovingAddressFixture extends GraceFixture {
 
         @Override
         public CompletionStage<List<String>> eval(Script script, List<String> keys, List<String> args) {
-            if (isMoved) return other.eval(script, keys, args);
-            return isPinned ? direct.eval(script, keys, args) : super.eval(script, keys, args);
+            return isMoved ? other.eval(script, keys, args) : super.eval(script, keys, args);
         }
     }
 }

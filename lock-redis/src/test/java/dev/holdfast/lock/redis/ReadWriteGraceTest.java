@@ -53,10 +53,9 @@ class ReadWriteGraceTest extends MovingAddressFixture {
 
     @Test
     void anOlderReaderIsReclaimedAfterALaterOne() throws Exception {
-        Switch slow = new Switch();
+        Switch slow = new Switch(first);
         Locks slower = client(slow);
         Locks faster = client();
-        slow.isPinned = true;
         LockLease older = lock(slower, "rw").readLock().acquire();
         lock(faster, "rw").readLock().acquire();
         moveTo(second);
@@ -68,10 +67,9 @@ class ReadWriteGraceTest extends MovingAddressFixture {
 
     @Test
     void aWriterWhoseEndWasLostDoesNotDisplaceALaterReader() throws Exception {
-        Switch slow = new Switch();
+        Switch slow = new Switch(first);
         Locks slower = client(slow);
         Locks faster = client();
-        slow.isPinned = true;
         lock(faster, "rw").writeLock().acquire().release();
         promoteCopy(first, second);
         LockLease writer = lock(slower, "rw").writeLock().acquire();
