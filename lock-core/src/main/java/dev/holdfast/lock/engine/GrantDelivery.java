@@ -1,41 +1,69 @@
 package dev.holdfast.lock.engine;
 
 import dev.holdfast.lock.LeaseOptions;
-import dev.holdfast.lock.internal.GrantExecutor;
+import dev.holdfast.lock.internal.Blocking;
+import dev.holdfast.lock.internal.CallbackPool;
+import dev.holdfast.lock.spi.Check;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Runs the continuation of one asynchronous acquisition, which may have to wait for a thread of the {@link GrantExecutor}.
+ * Runs the continuation of one asynchronous call, which may have to wait for a thread of the {@link CallbackPool}.
  *
- * <p>Invariant: that wait costs time, never exclusion. A lease is queued only if the watchdog keeps it, and one that is lost in the
- * queue is not handed to the application. Thread-safe.
+ * <p>Invariant: that wait costs time, never exclusion. A lease that is lost meanwhile is not handed to the application. Thread-safe.
  */
 final class GrantDelivery implements Executor {
 
-    /** Twice the wait behind 20 000 blocked continuations. */
-    private static final Duration AMPLE_HOLD = Duration.ofMinutes(1);
-
     private final Services services;
-    private final Executor executor;
+    private final long maxPacing;
     private volatile boolean wasQueued;
 
-    /** Called on the thread that requests the grant. */
+    /** Pacing may take a tenth of the time for which the lease lasts without its holder's help. */
     GrantDelivery(Services services, LeaseOptions options) {
+        this(services, lifetime(options) / 10);
+    }
+
+    private GrantDelivery(Services services, long maxPacing) {
         this.services = services;
-        boolean mayWait = options.renewal() == LeaseOptions.Renewal.AUTOMATIC
-                && options.maximumHold().orElse(AMPLE_HOLD).compareTo(AMPLE_HOLD) >= 0;
-        executor = mayWait ? GrantExecutor.forCaller(services.events.callbacks) : services.events.callbacks;
+        this.maxPacing = maxPacing;
+    }
+
+    /** For an election or a release, which must not wait behind a batch of grants. */
+    static GrantDelivery unpaced(Services services) {
+        return new GrantDelivery(services, 0);
+    }
+
+    private static long lifetime(LeaseOptions options) {
+        Duration lease = options.renewal() == LeaseOptions.Renewal.MANUAL ? options.duration() : Check.MAX_WAIT;
+        return Math.min(lease.toNanos(), options.maximumHold().orElse(lease).toNanos());
     }
 
     @Override
     public void execute(Runnable continuation) {
-        wasQueued = executor instanceof GrantExecutor shared && shared.isSaturated();
-        executor.execute(continuation);
+        wasQueued = false;
+        if (!(services.events.callbacks instanceof CallbackPool pool)) {
+            services.events.callbacks.execute(continuation);
+        } else if (!pool.offer(continuation)) {
+            wasQueued = true;
+            pool.enqueue(continuation, maxPacing);
+        }
     }
 
-    /** Judged by the deadline: after a JVM pause, a worker may run before the timer that ends the hold. */
-    boolean wasLostInQueue(Hold hold) {
-        return wasQueued && hold.remaining(services.time) == 0;
+    /**
+     * Returns false if the lease was lost in the queue. The deadline decides: after a JVM pause, a worker may run before the timer
+     * that ends the hold. A manual lease that has aged is renewed, because a burst of thread starts can take most of it.
+     */
+    boolean revalidate(Hold hold) {
+        if (!wasQueued) return true;
+        long remaining = hold.remaining(services.time);
+        LeaseOptions options = hold.storeLease.options;
+        long lease = options.duration().toNanos();
+        if (options.renewal() == LeaseOptions.Renewal.MANUAL && remaining > 0 && remaining < lease - lease / 10) {
+            CompletableFuture<Void> renewal = hold.renew();
+            // As for a slow grant: with less than half of the lease, the work waits for the reply.
+            if (remaining < lease / 2) Blocking.atMost(Duration.ofNanos(remaining), renewal);
+        }
+        return hold.remaining(services.time) > 0;
     }
 }

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseLostException;
+import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.LockListener;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.Subject;
-import dev.holdfast.lock.internal.CallbackExecutors;
-import dev.holdfast.lock.internal.GrantExecutor;
+import dev.holdfast.lock.internal.ElectionLock;
 import dev.holdfast.lock.serial.SerialExecutor;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.testing.ClientClock;
@@ -23,16 +23,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What happens to a grant while it waits behind continuations that block. */
+/** What happens to a grant while it waits for a thread. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class QueuedGrantTest {
 
@@ -49,21 +47,18 @@ class QueuedGrantTest {
         }
     };
 
+    private final ControlledPool pool = new ControlledPool();
     private final VirtualTime time = new VirtualTime();
     private final ClientClock clock = new ClientClock(time);
     private final InMemoryLeaseStore store = new InMemoryLeaseStore(time);
     private final FaultyStore connection = new FaultyStore(store);
-    private final Locks locks =
-            Locks.builder(connection).time(clock).listener(listener).build();
+    private final Locks locks = Locks.builder(connection)
+            .time(clock)
+            .listener(listener)
+            .callbacks(pool.executor)
+            .build();
     private final Locks rival = Locks.builder(store).time(time).build();
-    private final CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
-
-    /** The backlog is longer than the added threads can take within the test's timeout. */
-    @BeforeEach
-    void blockTheQueue() {
-        Executor grants = GrantExecutor.forCaller(CallbackExecutors.DEFAULT);
-        for (int i = 0; i < 100_000; i++) grants.execute(unblocked::join);
-    }
+    private final CompletableFuture<Boolean> unblocked = pool.open;
 
     @AfterEach
     void close() {
@@ -109,6 +104,46 @@ class QueuedGrantTest {
         assertThat(several.join().orElseThrow().release()).isEqualTo(ReleaseOutcome.RELEASED);
         assertThat(events)
                 .containsExactlyInAnyOrder("acquired lock after 2 s", "acquired a after 2 s", "acquired b after 2 s");
+    }
+
+    @Test
+    void aManualLeaseThatAgedOrExpiredInTheQueueStartsWithItsFullLength() {
+        LeaseOptions manual = LeaseOptions.defaults().withRenewal(LeaseOptions.Renewal.MANUAL);
+        var expired = locks.lock("expired", manual).acquireAsync().toCompletableFuture();
+        time.advance(Duration.ofSeconds(15));
+        var old = locks.lock("old", manual).acquireAsync().toCompletableFuture();
+        time.advance(Duration.ofSeconds(15));
+        var aged = locks.all("a", "b").withOptions(manual).acquireAsync().toCompletableFuture();
+        time.advance(Duration.ofSeconds(5));
+        unblocked.complete(true);
+
+        for (Lease lease : List.of(expired.join(), old.join(), aged.join())) {
+            assertThat(lease.remaining()).isGreaterThan(Duration.ofSeconds(29));
+            lease.close();
+        }
+    }
+
+    @Test
+    void aManualLeaseThatHardlyWaitedIsNotRenewed() {
+        LeaseOptions manual = LeaseOptions.defaults().withRenewal(LeaseOptions.Renewal.MANUAL);
+        var call = locks.lock("lock", manual).acquireAsync().toCompletableFuture();
+        time.advance(Duration.ofSeconds(2));
+        unblocked.complete(true);
+
+        try (LockLease lease = call.join()) {
+            assertThat(lease.remaining()).isLessThan(Duration.ofSeconds(28));
+        }
+    }
+
+    @Test
+    void aCandidateThatCampaignsAgainReportsNoWait() {
+        var call = ((ElectionLock.Fenced) locks.lock("leader")).campaignAsync().toCompletableFuture();
+        time.advance(Duration.ofSeconds(2));
+        revoke(Kind.LOCK, "leader");
+        unblocked.complete(true);
+
+        assertThat(call.join().release()).isEqualTo(ReleaseOutcome.RELEASED);
+        assertThat(events).containsExactly("acquired leader after 0 s");
     }
 
     @Test
@@ -216,6 +251,7 @@ class QueuedGrantTest {
     void closingFailsAQueuedGrantLikeAWaitingCall() {
         Locks closing = Locks.builder(new InMemoryLeaseStore())
                 .patience(Duration.ofMillis(1))
+                .callbacks(pool.executor)
                 .build();
         var one = closing.lock("lock").acquireAsync().toCompletableFuture();
         var several = closing.all("a", "b").acquireAsync().toCompletableFuture();
