@@ -108,7 +108,9 @@ public final class CallbackPool implements Executor {
             start(overdue);
         } else if (stalled || threads.getPoolSize() < UNPACED_THREADS) {
             start(inTurn());
-            lastTurn = time.nanos();
+            // Half the pace until a worker becomes free: all may be waiting for replies that more threads would only
+            // delay.
+            lastTurn = time.nanos() + PACE;
         } else {
             park.accept(lastTurn + PACE - time.nanos());
         }

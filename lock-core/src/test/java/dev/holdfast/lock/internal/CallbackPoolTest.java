@@ -100,7 +100,7 @@ class CallbackPoolTest {
 
         runStarter();
         assertThat(starts).hasSize(300);
-        assertThat(starts.subList(254, 259)).containsExactly(0L, 0L, 1L, 2L, 3L);
+        assertThat(starts.subList(254, 259)).containsExactly(0L, 0L, 2L, 4L, 6L);
     }
 
     @Test
@@ -124,7 +124,8 @@ class CallbackPoolTest {
             runStarter();
             time.advance(Duration.ofMillis(1));
         }
-        assertThat(waits).hasSize(10_000).allMatch(wait -> wait < 100);
+        assertThat(waits).hasSize(10_000).allMatch(wait -> wait < 500);
+        assertThat(waits.subList(5_000, 10_000)).allMatch(wait -> wait < 100);
     }
 
     @Test

@@ -79,7 +79,7 @@ class GrantPacingTest {
         long begin = pool.time.nanos();
         LockLease order =
                 locks.lock("order").acquireAsync().toCompletableFuture().join();
-        assertThat(since(begin)).isLessThanOrEqualTo(Duration.ofMillis(1));
+        assertThat(since(begin)).isLessThanOrEqualTo(Duration.ofMillis(2));
         order.close();
     }
 
