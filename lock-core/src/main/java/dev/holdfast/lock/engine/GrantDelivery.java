@@ -51,15 +51,17 @@ final class GrantDelivery implements Executor {
     }
 
     /**
-     * Returns false if the lease was lost in the queue. The deadline decides: after a JVM pause, a worker may run before the timer
-     * that ends the hold. A manual lease that has aged is renewed, because a burst of thread starts can take most of it.
+     * Returns false if the lease was lost before its thread ran; on a busy machine, even an idle thread wakes up late. The deadline
+     * decides: after a JVM pause, a worker may run before the timer that ends the hold. A manual lease that has aged in the queue is
+     * renewed, because a burst of thread starts can take most of it.
      */
     boolean revalidate(Hold hold) {
-        if (!wasQueued) return true;
+        if (!(services.events.callbacks instanceof CallbackPool)) return true;
         long remaining = hold.remaining(services.time);
         LeaseOptions options = hold.storeLease.options;
         long lease = options.duration().toNanos();
-        if (options.renewal() == LeaseOptions.Renewal.MANUAL && remaining > 0 && remaining < lease - lease / 10) {
+        boolean isManual = options.renewal() == LeaseOptions.Renewal.MANUAL;
+        if (wasQueued && isManual && remaining > 0 && remaining < lease - lease / 10) {
             CompletableFuture<Void> renewal = hold.renew();
             // As for a slow grant: with less than half of the lease, the work waits for the reply.
             if (remaining < lease / 2) Blocking.atMost(Duration.ofNanos(remaining), renewal);

@@ -11,6 +11,7 @@ import dev.holdfast.lock.LockListener;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.internal.CallbackPool;
 import dev.holdfast.lock.internal.ElectionLock;
 import dev.holdfast.lock.serial.SerialExecutor;
 import dev.holdfast.lock.spi.Kind;
@@ -24,6 +25,9 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
@@ -104,6 +108,26 @@ class QueuedGrantTest {
         assertThat(several.join().orElseThrow().release()).isEqualTo(ReleaseOutcome.RELEASED);
         assertThat(events)
                 .containsExactlyInAnyOrder("acquired lock after 2 s", "acquired a after 2 s", "acquired b after 2 s");
+    }
+
+    @Test
+    void aLeaseLostBeforeAnIdleThreadWakesUpIsAcquiredAgain() throws InterruptedException {
+        BlockingQueue<Runnable> handedOver = new LinkedBlockingQueue<>();
+        ThreadPoolExecutor idle =
+                new ThreadPoolExecutor(0, Integer.MAX_VALUE, 0, TimeUnit.SECONDS, new SynchronousQueue<>()) {
+                    @Override
+                    public BlockingQueue<Runnable> getQueue() {
+                        return handedOver;
+                    }
+                };
+        CallbackPool callbacks = new CallbackPool(idle, Runnable::run, time, nanos -> {});
+        try (Locks client = Locks.builder(store).time(time).callbacks(callbacks).build()) {
+            var call = client.lock("lock").acquireAsync().toCompletableFuture();
+            revoke(Kind.LOCK, "lock");
+            while (!call.isDone()) handedOver.take().run();
+
+            assertThat(call.join().release()).isEqualTo(ReleaseOutcome.RELEASED);
+        }
     }
 
     @Test
