@@ -109,7 +109,8 @@ public final class LeaseOptions {
 
     /**
      * Sets a minimum hold: a time for which the name stays taken even if the lease is released sooner. It is counted
-     * from the grant by the server's clock. Until it is over nobody else gets the name, not in this client either.
+     * from the grant by the server's clock. Until it is over nobody else gets the name, not in this client either. If a try has
+     * waited out the {@linkplain Locks.Builder#gracePeriod default pause} after a failover, that time counts as part of the hold.
      *
      * <p>For the holder, the lease still ends with its release. If the holder crashes, the name stays taken until the
      * lease expires or the minimum hold is over, whichever is later.

@@ -5,7 +5,7 @@ import dev.holdfast.lock.internal.GraceWait;
 /**
  * The clock by which one call times out. It stands still during the pause after a promotion, so that the pause fails no call.
  *
- * <p>Invariant: no time is taken off twice, however often a pause is reported. One thread at a time stops it; any may read it.
+ * <p>Invariant: a pause is taken off once, however often it is reported. One thread at a time stops it; any may read it.
  */
 final class CallClock {
 
@@ -18,10 +18,15 @@ final class CallClock {
         this.runsFrom = startedAt;
     }
 
-    /** Takes off the part of this pause that falls into the call, including what is past or still to come. */
+    /**
+     * Takes off the whole pause, also for a call that begins during it. The calls that pile up then keep the distance between their
+     * deadlines, and do not time out on each other.
+     */
     void stopDuring(GraceWait pause) {
-        long length = Math.min(pause.end() - pause.start(), pause.end() - runsFrom);
-        if (length <= 0) return;
+        long length = pause.end() - pause.start();
+        long ahead = pause.end() - runsFrom;
+        if (length <= 0 || ahead <= 0) return;
+        if (stoppedFor > 0) length = Math.min(length, ahead);
         long total = stoppedFor + length;
         stoppedFor = total;
         runsFrom = pause.end();

@@ -198,7 +198,7 @@ class StoppedClockTest {
 
     @ParameterizedTest
     @EnumSource
-    void aTimeoutEndsAfterItsOwnTimePlusThePartOfThePauseThatItHasMet(Wanted wanted) {
+    void aTimeoutThatHasMetThePauseEndsAWholePauseLater(Wanted wanted) {
         block(wanted);
         Call before = call(wanted, ofMillis(500));
         until(200);
@@ -212,9 +212,23 @@ class StoppedClockTest {
         Call after = call(wanted, ofMillis(800));
         until(10_000);
         before.wasRefusedAt(500 + PAUSE);
-        during.wasRefusedAt(end + 600);
-        last.wasRefusedAt(end + 700);
+        during.wasRefusedAt(1200 + 600 + PAUSE);
+        last.wasRefusedAt(end - 5 + 700 + PAUSE);
         after.wasRefusedAt(end + 900);
+    }
+
+    @Test
+    void callsThatPileUpInThePauseDoNotTimeOutOnEachOther() {
+        store.promote();
+        for (long at = 0; at < PAUSE; at += 50) {
+            until(at);
+            call(Wanted.LOCK, SHORT)
+                    .result
+                    .thenAccept(
+                            lease -> time.schedule(ofMillis(20).toNanos(), () -> lease.ifPresent(Lease::releaseAsync)));
+        }
+        until(10_000);
+        assertThat(calls).allMatch(call -> call.result.join().isPresent());
     }
 
     @ParameterizedTest
@@ -525,7 +539,7 @@ class StoppedClockTest {
         long before = threads.getCurrentThreadAllocatedBytes();
         for (int i = 0; i < callers; i++) {
             call(locks, Wanted.LOCK, options, ofMillis(timeout));
-            time.advance(ofMillis(200).dividedBy(callers));
+            time.advance(ofMillis(timeout > 0 ? 2500 : 200).dividedBy(callers));
         }
         time.advance(ofSeconds(5));
         long bytes = threads.getCurrentThreadAllocatedBytes() - before;

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
@@ -31,6 +32,12 @@ final class ServerProbes {
     private static final Script URGENT_PROBE = PROBE.asRenewal();
 
     private static final long BETWEEN_DISPELS = Duration.ofSeconds(1).toNanos();
+
+    /** For how long a primary without replicas is believed to have none. A default lease is renewed sooner, which shows it too. */
+    private static final long BELIEF = Duration.ofSeconds(12).toNanos();
+
+    /** When each node has last passed the check, which its first replica would have failed. */
+    private final Map<String, Long> checkedAt = new ConcurrentHashMap<>();
 
     private final RedisLeaseStore store;
     private final KnownServers servers;
@@ -108,17 +115,29 @@ final class ServerProbes {
             String key = KeyLayout.of(subject.kind()).heldKeys(subject.name()).get(0);
             Server server = servers.serverOf(Slots.of(key));
             String listed = server == null || !server.isServing() ? "" : entry(server);
-            if ((server == null || server.identity().hasReplicas()) && probed.add(listed)) probeShard(key, listed);
+            if ((server == null || mayHaveReplicas(server)) && probed.add(listed)) probeShard(key, listed);
         }
         return !probed.isEmpty();
+    }
+
+    private boolean mayHaveReplicas(Server server) {
+        Long checked = checkedAt.get(server.identity().node());
+        return server.identity().hasReplicas()
+                || time.nanos() - (checked == null ? server.waitStart() : checked) > BELIEF;
+    }
+
+    /** A checked script has run on this key. */
+    void passedCheck(String key) {
+        Server server = servers.serverOf(Slots.of(key));
+        if (server != null) checkedAt.put(server.identity().node(), time.nanos());
     }
 
     private void probeShard(String key, String listed) {
         Map<String, Server> known = servers.snapshot();
         Futures.ask(() -> store.runAlone(script(), List.of(key), List.of(listed)))
                 .whenComplete((reply, failure) -> {
-                    if (failure == null) record(reply, known);
-                    else servers.doubt();
+                    if (failure != null) servers.doubt();
+                    else if (record(reply, known)) passedCheck(key);
                 });
     }
 

@@ -3,6 +3,7 @@ package dev.holdfast.lock.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.EngineAccess;
 import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
@@ -10,6 +11,7 @@ import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.engine.LockClient;
 import dev.holdfast.lock.engine.Servers;
 import dev.holdfast.lock.internal.GracePolicy;
 import dev.holdfast.lock.spi.LeaseStore;
@@ -195,6 +197,33 @@ class DefaultGraceTest extends MovingAddressFixture {
     }
 
     @Test
+    void aClientThatNeverRenewsLearnsOfALaterReplicaToo() throws Exception {
+        Locks locks = defaultClient(connect());
+        attachReplica();
+        skip(Duration.ofMinutes(1));
+        LockLease lease = locks.lock("lock", LONG).acquire();
+        skip(Duration.ofSeconds(1));
+        until(() -> Servers.of(locks).serverOf(0).identity().hasReplicas());
+        lease.release();
+    }
+
+    @Test
+    void aSurveyThatComesBeforeTheNewPrimaryIsUsableIsRepeated() {
+        promoteCopy(first, second);
+        Switch transport = new Switch();
+        Locks idle = defaultClient(transport);
+        LockClient client = EngineAccess.client(idle);
+        transport.isMoved = true;
+        // In this order a client follows its Sentinels.
+        CompletableFuture<Boolean> early = transport.delayNext("server_probe.lua");
+        client.reconnected();
+        tickUntil(() -> early.getNumberOfDependents() > 0);
+        early.completeExceptionally(BackendUnavailableException.transientFailure("no primary", null));
+        client.resumed();
+        tickUntil(() -> Servers.waits(idle));
+    }
+
+    @Test
     void aQuietHolderFindsAPromotionThatAProxyHides() throws Exception {
         promoteCopy(first, second);
         Switch hidden = new Switch();
@@ -244,6 +273,22 @@ class DefaultGraceTest extends MovingAddressFixture {
         skip(Duration.ofMillis(499));
         job.get().orElseThrow().release();
         assertThat(Servers.waits(locks)).isTrue();
+    }
+
+    @Test
+    void aJobThatStartsLateDoesNotKeepOutItsNextRun() throws Exception {
+        promoteCopy(first, second);
+        Locks locks = defaultClient(connect());
+        moveTo(second);
+        tickUntil(() -> Servers.waits(locks));
+        Duration hold = Duration.ofMinutes(1);
+        CompletableFuture<Optional<LockLease>> job = locks.lock(
+                        "job", LeaseOptions.defaults().withMinimumHold(hold))
+                .tryAcquireAsync()
+                .toCompletableFuture();
+        skip(PAUSE);
+        job.get().orElseThrow().release();
+        assertThat(ttl("job")).isBetween(Duration.ofMillis(1), hold.minus(PAUSE));
     }
 
     @Test
