@@ -16,6 +16,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
@@ -83,7 +84,7 @@ final class Reconnector extends ChannelInitializer<Channel> {
 
     /** Reconnects when this channel, whose handshake is complete, closes. */
     private void watch(Channel channel) {
-        channel.closeFuture().addListener(closed -> schedule(1));
+        channel.closeFuture().addListener(closed -> schedule(channel.eventLoop(), 1));
         ChannelHandlerContext commands = channel.pipeline().context(CommandHandler.class);
         if (commands != null) channel.pipeline().addBefore(commands.name(), null, new CloseOnIoError());
     }
@@ -97,22 +98,23 @@ final class Reconnector extends ChannelInitializer<Channel> {
         return known != null && known.isListenOnChannelInactive();
     }
 
-    private void schedule(int attempt) {
+    /** Stays on the old channel's thread. On another, its late channelInactive could mark the reopened connection as closed. */
+    private void schedule(EventLoop loop, int attempt) {
         if (!isWanted()) return;
         try {
             long nanos = delay.createDelay(attempt).toNanos();
-            bootstrap.config().group().schedule(() -> reconnect(attempt), nanos, TimeUnit.NANOSECONDS);
+            loop.schedule(() -> reconnect(loop, attempt), nanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             LOG.log(Level.DEBUG, "not reconnecting to {0}: the client is shutting down", address());
         }
     }
 
-    private void reconnect(int attempt) {
+    private void reconnect(EventLoop loop, int attempt) {
         if (!isWanted()) return;
-        ChannelFuture opening = bootstrap.connect(server);
+        ChannelFuture opening = bootstrap.clone(loop).connect(server);
         opening.addListener(opened -> {
             if (opening.isSuccess()) awaitHandshake(opening.channel(), attempt);
-            else failed(attempt, opening.cause());
+            else failed(loop, attempt, opening.cause());
         });
     }
 
@@ -120,7 +122,7 @@ final class Reconnector extends ChannelInitializer<Channel> {
         // A closed channel has no handlers any more.
         RedisHandshakeHandler handshake = channel.pipeline().get(RedisHandshakeHandler.class);
         if (handshake == null) {
-            failed(attempt, new ClosedChannelException());
+            failed(channel.eventLoop(), attempt, new ClosedChannelException());
             return;
         }
         handshake.channelInitialized().whenComplete((done, failure) -> {
@@ -128,16 +130,16 @@ final class Reconnector extends ChannelInitializer<Channel> {
                 LOG.log(Level.INFO, "reconnected to {0}", address());
                 watch(channel);
             } else {
-                channel.close().addListener(closed -> failed(attempt, Futures.cause(failure)));
+                channel.close().addListener(closed -> failed(channel.eventLoop(), attempt, Futures.cause(failure)));
             }
         });
     }
 
     /** Logs the 1st, 2nd, 4th, 8th... failure in a row. */
-    private void failed(int attempt, Throwable failure) {
+    private void failed(EventLoop loop, int attempt, Throwable failure) {
         if (Integer.bitCount(attempt) == 1 && isWanted())
             LOG.log(Level.WARNING, "cannot reconnect to {0} (attempt {1}): {2}", address(), attempt, failure);
-        schedule(attempt + 1);
+        schedule(loop, attempt + 1);
     }
 
     private final class RecordServer extends ChannelOutboundHandlerAdapter {

@@ -16,6 +16,7 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -48,6 +49,27 @@ class ReconnectorTest {
                 .handle((reply, failure) -> failure == null)
                 .toCompletableFuture()
                 .join();
+    }
+
+    private static Thread eventLoopOf(RedisTransport transport) {
+        return CompletableFuture.supplyAsync(
+                        Thread::currentThread, transport.writer().orElseThrow())
+                .join();
+    }
+
+    /** On another thread, the old channel's last event could follow the handshake, and mark the connection as closed for good. */
+    @Test
+    void aConnectionIsReopenedOnItsOwnEventLoop() {
+        try (RedisServer server = RedisServer.start();
+                RedisTransport transport = LettuceTransport.connect(server.uri())) {
+            assertThat(answers(transport)).isTrue();
+            Thread first = eventLoopOf(transport);
+            for (int i = 0; i < 3; i++) {
+                server.command("CLIENT", "KILL", "TYPE", "normal");
+                Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> answers(transport));
+                assertThat(eventLoopOf(transport)).isSameAs(first);
+            }
+        }
     }
 
     @ParameterizedTest
