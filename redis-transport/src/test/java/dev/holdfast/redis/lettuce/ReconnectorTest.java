@@ -65,6 +65,8 @@ class ReconnectorTest {
             assertThat(answers(transport)).isTrue();
             Thread first = eventLoopOf(transport);
             for (int i = 0; i < 3; i++) {
+                // Netty assigns its loops in turn. With two of them, only another connection changes whose turn it is.
+                if (i == 1) transport.subscribe("channel", message -> {}, () -> {});
                 server.command("CLIENT", "KILL", "TYPE", "normal");
                 Awaitility.await().atMost(Duration.ofSeconds(20)).until(() -> answers(transport));
                 assertThat(eventLoopOf(transport)).isSameAs(first);
