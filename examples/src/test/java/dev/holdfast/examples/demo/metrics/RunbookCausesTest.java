@@ -117,7 +117,7 @@ final class RunbookCausesTest {
                 cause("no reply for a whole lease", lost(9, in -> in.redis.freeze()), EXPIRED, RENEWAL_FAILING),
                 cause("a lease is dropped", RunbookCausesTest::dropped, ABANDONED, EXPIRED),
                 cause("the maximum hold is exceeded", RunbookCausesTest::heldTooLong, EXPIRED),
-                cause("a failover to a replica that lagged", RunbookCausesTest::failover, FORGOTTEN),
+                cause("a failover that the grace period did not cover", RunbookCausesTest::failover, FORGOTTEN),
                 cause("a restart without persistence", lost(12, in -> in.redis.restart()), FORGOTTEN),
                 cause("FLUSHALL", lost(9, in -> in.send("FLUSHALL")), FORGOTTEN),
                 cause("eviction", lost(9, RunbookCausesTest::evict), FORGOTTEN),
@@ -363,6 +363,10 @@ final class RunbookCausesTest {
         // From here on it misses all writes.
         replica.command("REPLICAOF", "NO", "ONE");
         in.hold(holdfast, 12);
+        // A new client enters before the holder can reclaim its lock.
+        try (Holdfast newcomer = Holdfast.connect(replica.uri())) {
+            newcomer.lock(NAME).acquire().close();
+        }
         endpoint.moveTo(replica.address());
         in.redis.kill();
         return in.once(LOST);
