@@ -121,17 +121,38 @@ class ClusterGraceTest extends GraceFixture {
     }
 
     @Test
-    void byDefaultAHolderProbesOnlyItsShardWithAReplicaAndReclaimsThere() throws Exception {
-        RedisServer replica = cluster.addReplica(primary);
+    void byDefaultAShardWithoutReplicasIsProbedOnlyIfNoRenewalHasShownThatLately() throws Exception {
+        cluster.addReplica(primary);
         RecordingTransport recording = new RecordingTransport(
                 opened(ClientLibrary.chosen().openCluster(cluster.uri())).transport());
         Locks locks = ready(withoutSetting(recording));
+        stopClock();
+        String other = nameElsewhere();
+        LockLease elsewhere = locks.lock(other, LONG).acquire();
+        LockLease lease = locks.lock(NAME, LONG).acquire();
+        elsewhere.renew();
+        for (int second = 1; second <= 3; second++) {
+            int probes = second;
+            skip(Duration.ofSeconds(1));
+            until(() -> probedKeys(recording).size() >= probes);
+        }
+        assertThat(probedKeys(recording)).containsOnly(KEY);
+
+        // A replica may have been attached since.
+        skip(Duration.ofSeconds(10));
+        until(() -> probedKeys(recording).contains(Keys.of(other, "lock")));
+        assertThat(lease.release()).isEqualTo(ReleaseOutcome.RELEASED);
+        assertThat(elsewhere.release()).isEqualTo(ReleaseOutcome.RELEASED);
+    }
+
+    @Test
+    void byDefaultAQuietHolderReclaimsAtTheReplicaOfAHungPrimary() throws Exception {
+        RedisServer replica = cluster.addReplica(primary);
+        Locks locks = defaultClient();
         replica.command("CONFIG", "SET", "masterauth", "wrong");
         primary.command("CLIENT", "KILL", "TYPE", "replica");
         LockLease elsewhere = locks.lock(nameElsewhere(), LONG).acquire();
         LockLease lease = locks.lock(NAME, LONG).acquire();
-        until(() -> probedKeys(recording).size() >= 2);
-        assertThat(probedKeys(recording)).containsOnly(KEY);
 
         cluster.freeze(primary);
         replica.command("CLUSTER", "FAILOVER", "TAKEOVER");
