@@ -57,6 +57,14 @@ public final class ServerProcess implements Machine {
         restart();
     }
 
+    /** Starts the program with exactly these arguments, such as a configuration file. */
+    public void runWith(List<String> arguments) {
+        List<String> all = new ArrayList<>(List.of(program.toString()));
+        all.addAll(arguments);
+        line = all;
+        restart();
+    }
+
     @Override
     public void restart() {
         try {

@@ -7,11 +7,13 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.context.annotation.Profile;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
-/** What every instance does by the clock. */
+/** What every instance of the demo does by the clock. */
 @Component
+@Profile("!production")
 public class Jobs {
 
     private final Orders orders;
