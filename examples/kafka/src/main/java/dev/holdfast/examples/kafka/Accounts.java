@@ -2,6 +2,7 @@ package dev.holdfast.examples.kafka;
 
 import dev.holdfast.Holdfast;
 import dev.holdfast.counter.Codec;
+import dev.holdfast.counter.sequence.GapTooLargeException;
 import dev.holdfast.counter.sequence.Handed;
 import dev.holdfast.counter.sequence.Offered;
 import dev.holdfast.counter.sequence.Sequencer;
@@ -64,11 +65,26 @@ public final class Accounts implements AutoCloseable {
             return used;
         });
         try {
-            if (stream.sequencer().offer(number, amount) != Offered.BUFFERED)
+            if (offer(stream.sequencer(), account, number, amount) != Offered.BUFFERED)
                 return CompletableFuture.completedFuture(null);
             return stream.waiting().computeIfAbsent(number, absent -> new CompletableFuture<>());
         } finally {
             stream.offers().decrementAndGet();
+        }
+    }
+
+    private Offered offer(Sequencer<String> sequencer, String account, long number, String amount) {
+        try {
+            return sequencer.offer(number, amount);
+        } catch (GapTooLargeException e) {
+            // A Redis that has lost the stream expects payment 1 again. The database knows the position.
+            try {
+                sequencer.skipTo(last(account) + 1);
+            } catch (SQLException unreadable) {
+                e.addSuppressed(unreadable);
+                throw e;
+            }
+            return sequencer.offer(number, amount);
         }
     }
 

@@ -1,8 +1,10 @@
 package dev.holdfast.examples.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.holdfast.Holdfast;
+import dev.holdfast.counter.sequence.GapTooLargeException;
 import dev.holdfast.rig.LocalRedis;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -232,6 +234,30 @@ class OutagesTest {
         try (AutoCloseable second = instance(kind)) {
             await().until(() -> committed() == sent);
             assertThat(balance(account)).isEqualTo(3);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"spring", "plain"})
+    void anAccountThatRedisDoesNotKnowGoesOnFromTheNumberInTheDatabase(String kind) throws Exception {
+        String account = account("forgotten-" + kind);
+        execute("UPDATE account SET last = 5000 WHERE id = '" + account + "'");
+        try (AutoCloseable instance = instance(kind)) {
+            pay(account, 5000, 5002, 5001);
+            await().until(() -> committed() == sent);
+            assertThat(balance(account)).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aPaymentFarAheadOfTheDatabaseSkipsNoEarlierOne() throws Exception {
+        try (Holdfast holdfast = connect();
+                Accounts accounts = accounts(holdfast)) {
+            String account = account("ahead");
+            await().until(() ->
+                    catchThrowable(() -> accounts.offer(account, 5000, "1")) instanceof GapTooLargeException);
+            offer(accounts, account, 1).get();
+            assertThat(balance(account)).isEqualTo(1);
         }
     }
 
