@@ -37,6 +37,7 @@ class OrdersTest implements TestPropertyProvider {
 
     @Test
     void aRequestHoldsTheLockOfItsOrder() {
+        assertTrue(redis.command("CLIENT", "LIST").contains("name=holdfast"), "connected before the first request");
         BlockingHttpClient orders = client.toBlocking();
         assertTrue(orders.retrieve(HttpRequest.POST("/orders/42/pay", "")).startsWith("paid with token "));
         assertTrue(orders.retrieve(HttpRequest.POST("/orders/42/ship", "")).startsWith("shipped with token "));

@@ -1,6 +1,7 @@
 package dev.holdfast.examples.quarkus;
 
 import dev.holdfast.Holdfast;
+import io.quarkus.runtime.Startup;
 import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
@@ -10,6 +11,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 @Singleton
 public class Redis {
 
+    @Startup // connects at startup, not on the event loop of the first request
     @Produces
     @Singleton
     Holdfast holdfast(@ConfigProperty(name = "holdfast.uri", defaultValue = "redis://localhost:6379") String uri) {
