@@ -130,9 +130,10 @@ public final class TotalsCheck {
         String said = counter + " is " + actual + ", the ledger says " + value;
         if (!isPossible(actual - value, all)) {
             faults.add(said + (open.isEmpty() ? "" : "; not explained by the updates with unknown outcome: " + open));
+        } else if (!open.isEmpty() && actual == value) {
+            faults.note(counter + " matches the ledger, although a worker crashed or got no reply while updating it");
         } else if (!open.isEmpty()) {
-            faults.note(said
-                    + (actual == value ? "; outcome was unknown: " : "; explained by an unknown outcome: ")
+            faults.note(said + "; a worker crashed or got no reply while updating it, which explains the difference: "
                     + open);
         } else if (actual != value) {
             faults.note(said + "; explained by updates that the killed primary had not replicated");

@@ -56,9 +56,12 @@ final class TotalsCheckTest {
         assertThat(finding.passed()).isTrue();
         assertThat(finding.text()).endsWith("apart from 1 update with unknown outcome");
         assertThat(finding.details())
-                .containsExactly("stock:pen is 5, the ledger says 8; explained by an unknown outcome: -3 by order O-3");
+                .containsExactly(
+                        "stock:pen is 5, the ledger says 8; a worker crashed or got no reply while updating it,"
+                                + " which explains the difference: -3 by order O-3");
         assertThat(check(EXACT, new Doubt("O-3", "stock:pen", -3)).details())
-                .containsExactly("stock:pen is 8, the ledger says 8; outcome was unknown: -3 by order O-3");
+                .containsExactly(
+                        "stock:pen matches the ledger, although a worker crashed or got no reply while updating it");
     }
 
     @Test
