@@ -3,7 +3,7 @@
 --
 -- KEYS[1]  latch    hash: count, how many have to count down; left; openings, how often it has opened; +ID for each participant
 --                   that counted. Expires that long after the last one counted
--- KEYS[2]  waiters  set: the clients to tell when it opens; expires 1 min after one of them last asked
+-- KEYS[2]  waiters  set: the clients to tell when it opens; expires 45 to 60 s after the last poll
 -- ARGV[1]  count
 -- ARGV[2]  id       the participant
 -- ARGV[3]  memory   in ms

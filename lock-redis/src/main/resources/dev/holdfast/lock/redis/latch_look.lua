@@ -17,7 +17,11 @@ if state[1] and state[1] ~= ARGV[1] then
 end
 local left = tonumber(state[2] or ARGV[1])
 if left > 0 and ARGV[2] ~= '' then
-  redis.call('SADD', KEYS[2], ARGV[2])
-  redis.call('PEXPIRE', KEYS[2], '60000')
+  -- A poll renews the TTL every 15 s, or after the clock was set back, so most polls reach neither the AOF nor the replicas.
+  -- A server that refuses writes also refuses an SADD that adds nothing.
+  local ttl = redis.call('SADD', KEYS[2], ARGV[2]) == 0 and redis.call('PTTL', KEYS[2])
+  if not ttl or ttl < 45000 or ttl > 60000 then
+    redis.call('PEXPIRE', KEYS[2], '60000')
+  end
 end
 return {1, left, tonumber(state[3] or 0), ARGV[3]}

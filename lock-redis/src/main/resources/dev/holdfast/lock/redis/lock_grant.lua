@@ -21,6 +21,11 @@ local function join(owner, waited)
     local score = time[1] * 1000000 + time[2]
     score = last < score and score - waited or last + 1
     redis.call('ZADD', KEYS[3], string.format('%.0f', score), owner)
+  elseif redis.REDIS_VERSION_NUM and not KEYS[4] then
+    -- A poll renews the TTL once a minute, or after the clock was set back, so most polls reach neither the AOF nor the replicas.
+    -- Redis 6.2 shows that it refuses writes only at a write, and a reply without one would end the client's outage.
+    local ttl = redis.call('PTTL', KEYS[3])
+    if ttl >= 240000 and ttl <= 300000 then return end
   end
   redis.call('PEXPIRE', KEYS[3], '300000')
   if KEYS[4] then
