@@ -23,10 +23,30 @@ local function kept_sum()
   return redis.call('HMGET', KEYS[1], 'sum')[1]
 end
 
+-- The buckets that may have left the window, as HGETALL lists them. All buckets are in the window that ends at last, so
+-- a step of n buckets expires only the oldest n. Steps of that length fill buckets / n, and the smaller set is read.
+local function candidates(last, present)
+  local step = present - last
+  if step < 0 or step * step > ARGV[3] + 0 then
+    return redis.call('HGETALL', KEYS[1])
+  end
+  local names, fields = {}, {}
+  for i = 1, step do
+    names[i] = string.format('%.0f', last - ARGV[3] + i - 1)
+  end
+  for i, value in ipairs(redis.call('HMGET', KEYS[1], unpack(names))) do
+    if value then
+      fields[#fields + 1] = names[i]
+      fields[#fields + 1] = value
+    end
+  end
+  return fields
+end
+
 -- Drops the buckets outside the window. Returns the script's answer if that is not possible.
-local function drop(present)
+local function drop(last, present)
   local from = present - ARGV[3]
-  local fields = redis.call('HGETALL', KEYS[1])
+  local fields = candidates(last, present)
   local gone = {}
   for i = 1, #fields, 2 do
     local field, value = fields[i], fields[i + 1]
@@ -106,7 +126,7 @@ local function frame()
       return nil, refused
     end
   elseif bucket ~= last + 0 then
-    local other = drop(bucket)
+    local other = drop(last + 0, bucket)
     if other then
       return nil, other
     end
