@@ -37,7 +37,7 @@ public final class TakenPermits {
 
     /**
      * Gives the permits back: the next caller can have them. Sent once; if it fails, the permits come back with time, as
-     * if they had been used.
+     * if they had been used. After a {@linkplain RateLimiter#reset() reset}, this may free a later caller's permits.
      *
      * @return false if they have come back already
      */

@@ -84,6 +84,7 @@ class RedisRateFaultTest extends RealClients {
                 .hasMessageContaining("\"" + text + "\"");
         assertThatThrownBy(limiter::acquire).isInstanceOf(UnexpectedValueException.class);
         assertThatThrownBy(limiter::availablePermits).isInstanceOf(UnexpectedValueException.class);
+        assertThatThrownBy(limiter::reset).isInstanceOf(UnexpectedValueException.class);
         assertThat(server.command("GET", KEY)).isEqualTo(text);
     }
 
@@ -94,6 +95,7 @@ class RedisRateFaultTest extends RealClients {
         assertThatThrownBy(limiter(server.uri(), HOURLY)::tryAcquire)
                 .isInstanceOf(UnexpectedValueException.class)
                 .hasMessageContaining("a list");
+        assertThatThrownBy(limiter(server.uri(), HOURLY)::reset).hasMessageContaining("a list");
         assertThat(server.command("LRANGE", KEY, "0", "-1")).isEqualTo("1");
     }
 
@@ -296,6 +298,33 @@ class RedisRateFaultTest extends RealClients {
         assertThat(last.giveBack()).isTrue();
         assertThat(limiter.availablePermits()).isEqualTo(1);
         assertThat(limiter.tryAcquire().admitted()).isTrue();
+        limiter(server.uri("old", "old"), HOURLY).reset();
+        assertThat(limiter.availablePermits()).isEqualTo(3);
+    }
+
+    @Test
+    void aResetDeletesBothKeysEvenOnAFullServer() throws InterruptedException {
+        RedisServer server = closing(RedisServer.start());
+        RateLimiter limiter = limiter(server.uri(), HOURLY);
+        TakenPermits unused = limiter.take(1, Duration.ZERO).orElseThrow();
+        limiter.tryAcquire();
+        unused.giveBack();
+        assertThat(server.command("DBSIZE")).isEqualTo("2");
+        server.config("maxmemory", "1");
+        limiter.reset();
+        assertThat(server.command("DBSIZE")).isEqualTo("0");
+    }
+
+    @Test
+    void aResetWhoseReplyIsLostIsNotRepeated() {
+        RedisServer server = shared();
+        FaultProxy proxy = closing(new FaultProxy(server));
+        RateLimiter limiter = limiter(proxy.uri(), HOURLY);
+        limiter.reset();
+        limiter.tryAcquire(3);
+        proxy.swallowNextReply(Cut.FIN);
+        assertThatThrownBy(limiter::reset).isInstanceOf(OutcomeUnknownException.class);
+        assertThat(server.command("EXISTS", KEY)).isEqualTo("0");
     }
 
     @ParameterizedTest
