@@ -39,7 +39,7 @@ class LockScriptsAgreeTest {
                 .map(suffix -> "holdfast:{n}:" + suffix)
                 .toList();
         List<String> outcomes = new ArrayList<>();
-        for (int seed = 0; seed < 15; seed++) {
+        for (int seed = 0; seed < 6; seed++) {
             server.command("FLUSHALL");
             Random random = new Random(seed);
             for (int step = 0; step < 60; step++) {

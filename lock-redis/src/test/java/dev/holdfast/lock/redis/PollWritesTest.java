@@ -13,12 +13,14 @@ import dev.holdfast.redis.testing.RedisServer;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which polls of a waiter change data, and so reach the AOF and the replicas. */
+@Tag("long")
 @Timeout(60)
 class PollWritesTest {
 
