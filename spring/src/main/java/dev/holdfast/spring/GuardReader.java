@@ -4,6 +4,7 @@ import dev.holdfast.counter.rate.RateLimit;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Kind;
+import dev.holdfast.spring.internal.LeaseProperty;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -136,7 +137,7 @@ final class GuardReader {
         Duration wait =
                 limited ? duration("waitFor", locked.waitFor()) : locked.onBusy() == OnBusy.WAIT ? null : Duration.ZERO;
         LeaseOptions options = locked.lease().isEmpty()
-                ? LeaseOptions.defaults()
+                ? LeaseProperty.options(environment)
                 : LeaseOptions.defaults().withDuration(duration("lease", locked.lease()));
         if (locked.value().isEmpty() == (locked.all().length == 0))
             throw new IllegalArgumentException("either one name or several in all must be given");
@@ -179,14 +180,15 @@ final class GuardReader {
             throw new IllegalArgumentException("the limit is " + limit + ", and that of another method with the name '"
                     + name + "' is " + other + ": they share their permits");
         boolean reject = permits.policy() == Permits.Policy.REJECT;
+        LeaseOptions options = LeaseProperty.options(environment);
         return new Guard(
                 place.label(),
                 place.method(),
                 Kind.SEMAPHORE,
                 List.of(name(place, permits.name())),
-                (holdfast, client, missing) ->
-                        LeaseSource.permit(holdfast.semaphore(missing.get(0), limit), client.sizes()),
-                LeaseOptions.defaults().duration(),
+                (holdfast, client, missing) -> LeaseSource.permit(
+                        holdfast.semaphore(missing.get(0), limit).withOptions(options), client.sizes()),
+                options.duration(),
                 true,
                 reject ? OnBusy.THROW : OnBusy.WAIT,
                 reject ? Duration.ZERO : null,
@@ -195,7 +197,7 @@ final class GuardReader {
     }
 
     private Guard runOnce(Place place, RunOnce runOnce) {
-        LeaseOptions least = LeaseOptions.defaults().withMinimumHold(duration("atLeast", runOnce.atLeast()));
+        LeaseOptions least = LeaseProperty.options(environment).withMinimumHold(duration("atLeast", runOnce.atLeast()));
         LeaseOptions options =
                 runOnce.atMost().isEmpty() ? least : least.withMaximumHold(duration("atMost", runOnce.atMost()));
         boolean named = !runOnce.value().isEmpty();

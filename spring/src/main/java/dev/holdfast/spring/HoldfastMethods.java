@@ -9,6 +9,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
 import org.springframework.context.annotation.Role;
+import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
 
 /**
@@ -57,6 +58,12 @@ public class HoldfastMethods {
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static IdempotentCheck holdfastIdempotentCheck() {
         return new IdempotentCheck();
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static TemplateLease holdfastTemplateLease(Environment environment) {
+        return new TemplateLease(environment);
     }
 
     /** Registers Spring's shared auto-proxy creator, unless the application has one. */

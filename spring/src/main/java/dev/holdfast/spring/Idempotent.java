@@ -32,8 +32,9 @@ import java.lang.annotation.Target;
  * <p>A replay is sent after interceptors, Spring Security and the application's before and around advice have admitted the
  * caller. Each application, HTTP method, path, principal and {@linkplain #scope() scope} has keys of its own.
  *
- * <p>If an instance crashes, or is paused for 30 s, while the method runs, a retry runs it again. If that does harm, the resource
- * has to recognise the retry: see {@link dev.holdfast.lock.fence.JdbcOnceGate}.
+ * <p>If an instance crashes, or is paused for the lease ({@code holdfast.lease}, by default 30 s), while the method runs, a retry
+ * runs it again. If that does harm, the resource has to recognise the retry: see
+ * {@link dev.holdfast.lock.fence.JdbcOnceGate}.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})

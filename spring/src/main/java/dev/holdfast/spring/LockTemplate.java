@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Runs a block of code while it holds a lock, and tells whether the current thread holds one. For code that {@link
  * Locked} does not reach, such as methods that the same object calls.
  *
- * <p>The locks are those of {@link Locked}, and reentrant across both. Safe for use by many threads.
+ * <p>The locks are those of {@link Locked}, and reentrant across both. Safe for use by many threads. A template that is
+ * a bean takes its lease from the property {@code holdfast.lease}; the default is 30 s.
  *
  * <pre>{@code
  * locks.run("order:" + id, () -> pay(id));
@@ -35,6 +36,9 @@ public class LockTemplate {
 
     /** Found at the first use: until then the client may be a proxy that Spring has not connected yet. */
     private volatile @Nullable GuardedClient client;
+
+    /** Set by {@link TemplateLease}. */
+    volatile LeaseOptions options = LeaseOptions.defaults();
 
     /**
      * Creates a template over a client, which stays open.
@@ -159,7 +163,7 @@ public class LockTemplate {
                 client(),
                 "LockTemplate",
                 List.of(new Subject(Kind.LOCK, Check.name("name", name))),
-                names -> LeaseSource.locks(holdfast, names, LeaseOptions.defaults()),
+                names -> LeaseSource.locks(holdfast, names, options),
                 true,
                 wait,
                 false);

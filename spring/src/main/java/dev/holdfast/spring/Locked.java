@@ -56,8 +56,9 @@ public @interface Locked {
     String waitFor() default "";
 
     /**
-     * {@return for how long the lock stays taken after its holder has crashed} Such as {@code 10s}; by default 30 s. The
-     * lease is renewed while the method runs, so this is no limit for the method, except for a cancelled {@code Mono}.
+     * {@return for how long the lock stays taken after its holder has crashed} Such as {@code 10s}; by default the
+     * property {@code holdfast.lease}, or 30 s. The lease is renewed while the method runs, so this is no limit for the
+     * method, except for a cancelled {@code Mono}.
      */
     String lease() default "";
 

@@ -16,7 +16,7 @@ import java.lang.annotation.Target;
  * }</pre>
  *
  * <p>All that is said of transactions, asynchronous methods, retries and nested calls for {@link Locked} applies here
- * too. A method with both annotations acquires the lock first.
+ * too. A method with both annotations acquires the lock first. The lease is {@code holdfast.lease}, by default 30 s.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})

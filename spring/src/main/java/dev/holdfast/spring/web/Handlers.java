@@ -7,6 +7,7 @@ import dev.holdfast.counter.idempotency.IdempotencyGuard;
 import dev.holdfast.counter.idempotency.IdempotencyOptions;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.spring.Idempotent;
+import dev.holdfast.spring.internal.LeaseProperty;
 import java.lang.System.Logger.Level;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
@@ -88,7 +89,10 @@ final class Handlers implements SmartInitializingSingleton, AopInfrastructureBea
         if (isStream(method))
             throw new IllegalArgumentException(
                     "a response that is written bit by bit cannot be stored. Return it as a whole");
-        IdempotencyOptions options = IdempotencyOptions.defaults()
+        IdempotencyOptions defaults = IdempotencyOptions.defaults();
+        IdempotencyOptions options = LeaseProperty.read(environment)
+                .map(defaults::withLease)
+                .orElse(defaults)
                 .withTtl(duration(environment.resolveRequiredPlaceholders(found.keptFor())))
                 .withWaitLimit(Duration.ZERO);
         Holdfast holdfast = beans.getBean(Holdfast.class);
