@@ -8,8 +8,10 @@ import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -74,8 +76,9 @@ final class BusyLog {
         if (!isDue(demand)) return;
         String waits = demand.by() + " on thread " + thread + " has waited for " + LONG.toSeconds() + " s for "
                 + demand.text();
+        Set<Subject> wanted = new HashSet<>(demand.subjects());
         List<SharedLease> here = demand.client().running().stream()
-                .filter(hold -> demand.subjects().stream().anyMatch(hold::isOf))
+                .filter(hold -> hold.isOfAny(wanted))
                 .limit(3)
                 .toList();
         if (!here.isEmpty()) {

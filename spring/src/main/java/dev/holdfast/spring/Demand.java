@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * What a call needs to hold while it runs.
  *
  * @param by who asks, for messages
- * @param subjects one lock, several, or a semaphore
+ * @param subjects any number of locks, or a semaphore
  * @param source acquires some of these names together
  * @param reentrant whether the call may enter the hold of the call around it
  * @param patience null to wait for as long as it takes, zero not to wait
@@ -25,8 +25,12 @@ record Demand(
         @Nullable Duration patience,
         boolean mayBeLost) {
 
+    private static final int MAX_SHOWN = 10;
+
     /** What is asked for, for messages. */
     String text() {
+        if (subjects.size() > MAX_SHOWN)
+            return subjects.subList(0, MAX_SHOWN) + " and " + (subjects.size() - MAX_SHOWN) + " more";
         return subjects.size() == 1 ? subjects.get(0).toString() : subjects.toString();
     }
 

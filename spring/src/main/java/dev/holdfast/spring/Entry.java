@@ -102,6 +102,11 @@ final class Entry {
         return holds;
     }
 
+    /** Each lease once, however many of the names it has. */
+    Set<SharedLease> leases() {
+        return Set.copyOf(holds.values());
+    }
+
     Demand demand() {
         return demand;
     }
@@ -113,7 +118,7 @@ final class Entry {
     CompletableFuture<LeaseLostException> lost() {
         CompletableFuture<LeaseLostException> lost = new CompletableFuture<>();
         WeakReference<CompletableFuture<LeaseLostException>> listener = new WeakReference<>(lost);
-        for (SharedLease hold : Set.copyOf(holds.values())) {
+        for (SharedLease hold : leases()) {
             String reason = hold.text() + " was lost: " + hold + " was stopped, because it was not alone any more";
             hold.whenLost().thenAccept(cause -> tell(listener.get(), reason));
         }
@@ -141,7 +146,7 @@ final class Entry {
             leave();
             return result;
         }
-        holds.values().forEach(SharedLease::detachFromThread);
+        leases().forEach(SharedLease::detachFromThread);
         CompletableFuture<@Nullable Object> copy = new CompletableFuture<>();
         work.whenComplete((value, failure) -> {
             leaveAsync();

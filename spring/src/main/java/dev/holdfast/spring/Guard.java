@@ -29,7 +29,7 @@ record Guard(
         String label,
         Method method,
         Kind kind,
-        List<Name> names,
+        List<Names> names,
         Source source,
         Duration grace,
         boolean reentrant,
@@ -38,29 +38,34 @@ record Guard(
         boolean mayBeLost,
         @Nullable String application) {
 
+    /** As {@link Holdfast#all}. Checked before a call enters the holds of the calls around it. */
+    private static final int MAX_NAMES = 100_000;
+
     /** Where some of the names are acquired together. */
     interface Source {
         LeaseSource of(Holdfast holdfast, GuardedClient client, List<String> names);
     }
 
-    /** A name that may differ from call to call. */
-    interface Name {
+    /** Names that may differ from call to call. */
+    interface Names {
 
         /**
-         * The name for one call.
+         * The names for one call; none for an empty collection.
          *
-         * @throws IllegalArgumentException if it has none
+         * @throws IllegalArgumentException if an expression fails or has no value
          */
-        String evaluate(@Nullable Object target, @Nullable Object[] arguments);
+        List<String> evaluate(@Nullable Object target, @Nullable Object[] arguments);
     }
 
-    /** @throws IllegalArgumentException if the call has no name, or one that the library refuses */
+    /** @throws IllegalArgumentException if a name has no value, or the library refuses it */
     Demand demand(Holdfast holdfast, GuardedClient client, @Nullable Object bean, @Nullable Object[] arguments) {
         try {
             List<Subject> subjects = names.stream()
-                    .map(name -> new Subject(kind, Check.name("name", name.evaluate(bean, arguments))))
+                    .flatMap(each -> each.evaluate(bean, arguments).stream())
+                    .map(name -> new Subject(kind, Check.name("name", name)))
                     .distinct()
                     .toList();
+            Check.range("the number of locks", subjects.size(), 0, MAX_NAMES);
             return new Demand(
                     client,
                     label,

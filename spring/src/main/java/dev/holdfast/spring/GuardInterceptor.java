@@ -60,7 +60,7 @@ final class GuardInterceptor implements MethodInterceptor {
         Object result;
         try {
             OpenTransaction.watch(entry, guard.method(), type(invocation));
-            Map<HeldLeases.Key, SharedLease> outer = HeldLeases.enter(entry);
+            Map<HeldLeases.Key, @Nullable SharedLease> outer = HeldLeases.enter(entry);
             try {
                 result = call(guards.subList(1, guards.size()), invocation);
             } finally {

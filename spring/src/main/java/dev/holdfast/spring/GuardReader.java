@@ -146,7 +146,12 @@ final class GuardReader {
                 place.label(),
                 place.method(),
                 Kind.LOCK,
-                Arrays.stream(names).map(name -> name(place, name)).toList(),
+                Arrays.stream(names)
+                        .<Guard.Names>map(name -> new LockedNames(
+                                place.label(),
+                                template(place, name),
+                                locked.value().isEmpty()))
+                        .toList(),
                 (holdfast, client, missing) -> LeaseSource.locks(holdfast, missing, options),
                 options.duration(),
                 true,
@@ -208,7 +213,7 @@ final class GuardReader {
                 List.of(
                         named
                                 ? name(place, runOnce.value())
-                                : (target, arguments) -> jobs.of(place.qualified(), target)),
+                                : (target, arguments) -> List.of(jobs.of(place.qualified(), target))),
                 (holdfast, client, missing) -> LeaseSource.locks(holdfast, missing, options),
                 options.maximumHold().orElse(options.duration()),
                 // A run that starts the job again would run it twice.
@@ -224,7 +229,12 @@ final class GuardReader {
         return environment.getProperty("holdfast.application", environment.getProperty("spring.application.name", ""));
     }
 
-    private Guard.Name name(Place place, String text) {
+    private Guard.Names name(Place place, String text) {
+        NameTemplate template = template(place, text);
+        return (target, arguments) -> List.of(template.evaluate(target, arguments));
+    }
+
+    private NameTemplate template(Place place, String text) {
         return new NameTemplate(place.method(), place.declared(), resolved(text), beans, false);
     }
 

@@ -29,20 +29,32 @@ final class HeldLeases {
     }
 
     /**
-     * Adds what a call holds on this thread, until {@link #leave}.
+     * Adds what a call holds on this thread, until {@link #leave}. Copies nothing: the outer call may hold many locks, and make a
+     * nested call for each.
      *
-     * @return what the thread held before, for {@link #leave}
+     * @return what the thread held of the same names before, for {@link #leave}
      */
-    static @Nullable Map<Key, SharedLease> enter(Entry entry) {
-        Map<Key, SharedLease> outer = HOLDS.get();
-        Map<Key, SharedLease> inner = outer == null ? new HashMap<>() : new HashMap<>(outer);
-        inner.putAll(entry.holds());
-        HOLDS.set(inner);
+    static Map<Key, @Nullable SharedLease> enter(Entry entry) {
+        Map<Key, @Nullable SharedLease> outer = new HashMap<>();
+        entry.holds().forEach((key, hold) -> outer.put(key, own().put(key, hold)));
         return outer;
     }
 
-    static void leave(@Nullable Map<Key, SharedLease> outer) {
-        if (outer == null) HOLDS.remove();
-        else HOLDS.set(outer);
+    static void leave(Map<Key, @Nullable SharedLease> outer) {
+        Map<Key, SharedLease> holds = own();
+        outer.forEach((key, hold) -> {
+            if (hold == null) holds.remove(key);
+            else holds.put(key, hold);
+        });
+        if (holds.isEmpty()) HOLDS.remove();
+    }
+
+    private static Map<Key, SharedLease> own() {
+        Map<Key, SharedLease> holds = HOLDS.get();
+        if (holds == null) {
+            holds = new HashMap<>();
+            HOLDS.set(holds);
+        }
+        return holds;
     }
 }

@@ -173,7 +173,7 @@ public class LockTemplate {
         Subject subject = entry.demand().subjects().get(0);
         try {
             OpenTransaction.watch(entry);
-            Map<HeldLeases.Key, SharedLease> outer = HeldLeases.enter(entry);
+            Map<HeldLeases.Key, @Nullable SharedLease> outer = HeldLeases.enter(entry);
             try {
                 return work.run(entry.holds().values().iterator().next().lock(subject));
             } finally {

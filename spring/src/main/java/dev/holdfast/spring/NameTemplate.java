@@ -3,6 +3,7 @@ package dev.holdfast.spring;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,7 +31,7 @@ import org.springframework.expression.spel.standard.SpelExpressionParser;
  * A name with expressions in it, such as <code>order:#{#id}</code>. Each expression must have a value: Spring would
  * leave out one without, and all orders would share a single lock.
  */
-final class NameTemplate implements Guard.Name {
+final class NameTemplate {
 
     private static final ParameterNameDiscoverer PARAMETERS = new DefaultParameterNameDiscoverer();
     private static final Pattern VARIABLE = Pattern.compile("#([A-Za-z_]\\w*)");
@@ -109,40 +110,89 @@ final class NameTemplate implements Guard.Name {
     }
 
     /** @throws IllegalArgumentException if an expression fails or has no value */
-    @Override
-    public String evaluate(@Nullable Object target, @Nullable Object[] arguments) {
-        if (parts.size() == 1 && parts.get(0) instanceof LiteralExpression) return text;
+    String evaluate(@Nullable Object target, @Nullable Object[] arguments) {
+        return join(values(target, arguments), 0, parts.size());
+    }
+
+    /**
+     * The value of each part, which is a literal or an expression.
+     *
+     * @throws IllegalArgumentException if an expression fails
+     */
+    List<@Nullable Object> values(@Nullable Object target, @Nullable Object[] arguments) {
+        if (parts.size() == 1 && parts.get(0) instanceof LiteralExpression) return Collections.singletonList(text);
         MethodBasedEvaluationContext context =
                 new MethodBasedEvaluationContext(target == null ? method : target, declared, arguments, PARAMETERS);
         context.setBeanResolver(new BeanFactoryResolver(beans));
         @Nullable String @Nullable [] own = declared.equals(method) ? null : PARAMETERS.getParameterNames(method);
         for (int i = 0; own != null && i < own.length; i++)
             if (own[i] != null) context.setVariable(own[i], arguments[i]);
-        StringBuilder name = new StringBuilder();
-        for (Expression part : parts) name.append(evaluate(part, context));
-        return name.toString();
-    }
-
-    private String evaluate(Expression part, MethodBasedEvaluationContext context) {
-        Object value;
+        List<@Nullable Object> values = new ArrayList<>(parts.size());
         try {
-            value = part.getValue(context);
+            for (Expression part : parts) values.add(unwrap(part.getValue(context)));
         } catch (EvaluationException e) {
             throw new IllegalArgumentException("'" + text + "' cannot be evaluated: " + e.getMessage(), e);
         }
-        if (value instanceof Optional<?> optional) value = optional.orElse(null);
+        return values;
+    }
+
+    private static @Nullable Object unwrap(@Nullable Object value) {
+        return value instanceof Optional<?> optional ? optional.orElse(null) : value;
+    }
+
+    /**
+     * The text of a range of {@link #values}, {@code to} exclusive.
+     *
+     * @throws IllegalArgumentException if a value cannot be part of a name
+     */
+    String join(List<@Nullable Object> values, int from, int to) {
+        StringBuilder name = new StringBuilder();
+        for (int i = from; i < to; i++) name.append(valueText(parts.get(i), values.get(i)));
+        return name.toString();
+    }
+
+    private String valueText(Expression part, @Nullable Object value) {
         String string = value == null ? "" : value.toString();
         if (value != null && IdentityText.isIn(value, string))
-            throw new IllegalArgumentException("#{" + part.getExpressionString() + "} in '" + text + "' is a "
-                    + value.getClass().getSimpleName()
-                    + ", whose text differs from object to object, so that no two calls would share a name: write "
-                    + (value instanceof Iterable || value.getClass().isArray()
-                            ? "a property of its elements, such as #{" + part.getExpressionString() + ".![id]}"
-                            : "one of its properties, such as #{" + part.getExpressionString() + ".id}"));
+            throw identity(
+                    describe(part),
+                    part,
+                    value,
+                    value instanceof Iterable || value.getClass().isArray());
         if ((mayBeBlank ? value == null : string.isBlank()) && !(part instanceof LiteralExpression))
-            throw new IllegalArgumentException("#{" + part.getExpressionString() + "} in '" + text + "' is "
-                    + (value == null ? "null" : "empty") + ": calls that have nothing in common would share one name");
+            throw missing(describe(part), value == null ? "null" : "empty");
         return string;
+    }
+
+    /**
+     * The text of one element of a part's value. It may be empty: one blank entry must not fail a whole batch.
+     *
+     * @throws IllegalArgumentException if the element cannot be part of a name
+     */
+    String elementText(int index, @Nullable Object element) {
+        Expression part = parts.get(index);
+        Object value = unwrap(element);
+        if (value == null) throw missing("an element of " + describe(part), "null");
+        String string = value.toString();
+        if (IdentityText.isIn(value, string)) throw identity("an element of " + describe(part), part, value, true);
+        return string;
+    }
+
+    private String describe(Expression part) {
+        return "#{" + part.getExpressionString() + "} in '" + text + "'";
+    }
+
+    private static IllegalArgumentException identity(String what, Expression part, Object value, boolean project) {
+        return new IllegalArgumentException(what + " is a " + value.getClass().getSimpleName()
+                + ", whose text differs from object to object, so that no two calls would share a name: write "
+                + (project
+                        ? "a property of its elements, such as #{" + part.getExpressionString() + ".![id]}"
+                        : "one of its properties, such as #{" + part.getExpressionString() + ".id}"));
+    }
+
+    private static IllegalArgumentException missing(String what, String state) {
+        return new IllegalArgumentException(
+                what + " is " + state + ": calls that have nothing in common would share one name");
     }
 
     @Override

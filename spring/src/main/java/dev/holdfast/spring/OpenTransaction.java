@@ -45,6 +45,7 @@ final class OpenTransaction {
     /** Permits only limit a load, so a commit after their release does no harm. */
     private static boolean isOpen(Entry entry) {
         return TRANSACTIONS
+                && !entry.holds().isEmpty()
                 && entry.demand().subjects().get(0).kind() == Kind.LOCK
                 && TransactionSynchronizationManager.isSynchronizationActive()
                 && TransactionSynchronizationManager.isActualTransactionActive();
@@ -78,7 +79,7 @@ final class OpenTransaction {
                 @Override
                 public void beforeCommit(boolean readOnly) {
                     if (readOnly) return;
-                    for (SharedLease hold : entry.holds().values()) {
+                    for (SharedLease hold : entry.leases()) {
                         refuse(hold);
                         if (hold.isOver() && TOLD.add(place)) tell(place, hold);
                     }

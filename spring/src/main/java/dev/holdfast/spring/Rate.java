@@ -16,7 +16,7 @@ import org.aopalliance.intercept.MethodInvocation;
  * @param label the annotation and the method, for messages
  * @param patience zero not to wait
  */
-record Rate(String label, Guard.Name name, RateLimit limit, Duration patience) {
+record Rate(String label, NameTemplate name, RateLimit limit, Duration patience) {
 
     /**
      * Waits until the call may begin.

@@ -9,8 +9,10 @@ import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.EngineLease;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A lease that nested calls share. The last call to leave releases it.
@@ -27,6 +29,9 @@ final class SharedLease {
     private final AtomicInteger calls;
     private volatile boolean lost;
     private volatile boolean leftToExpire;
+
+    /** Shared by nested calls: each {@link MultiLease#whenLost} adds a listener to every lock. */
+    private volatile @Nullable CompletionStage<LossCause> whenLost;
 
     /** @param names how many names the lease has */
     SharedLease(Demand demand, Lease lease, int names) {
@@ -95,16 +100,18 @@ final class SharedLease {
     }
 
     CompletionStage<LossCause> whenLost() {
-        return lease.whenLost();
+        CompletionStage<LossCause> known = whenLost;
+        if (known == null) whenLost = known = lease.whenLost();
+        return known;
     }
 
     boolean mayBeLost() {
         return demand.mayBeLost();
     }
 
-    /** Whether it is a hold of this name, among others perhaps. */
-    boolean isOf(Subject subject) {
-        return demand.subjects().contains(subject);
+    /** Whether it is a hold of one of these names, among others perhaps. */
+    boolean isOfAny(Set<Subject> subjects) {
+        return demand.subjects().stream().anyMatch(subjects::contains);
     }
 
     /** What is held, for messages. */
