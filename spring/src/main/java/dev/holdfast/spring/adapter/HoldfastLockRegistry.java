@@ -217,9 +217,29 @@ public final class HoldfastLockRegistry
         public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
             Duration wait = Duration.of(Math.min(time, unit.convert(LONGEST)), unit.toChronoUnit());
             // The initiator has no extension point, and its followers would look like callers behind a stuck holder.
-            if (time > 0 && STACK.getCallerClass().getEnclosingClass() == LockRegistryLeaderInitiator.class)
-                return enter(null, lock -> lock.campaign(wait));
-            return tryLock(wait, null);
+            if (STACK.getCallerClass().getEnclosingClass() != LockRegistryLeaderInitiator.class)
+                return tryLock(wait, null);
+            boolean leads = time > 0 ? enter(null, lock -> lock.campaign(wait)) : tryLock(wait, null);
+            if (!leads) stepDown();
+            return leads;
+        }
+
+        /** A leader that finds its lock taken steps down without an unlock, so its entry must not count in its next term. */
+        private void stepDown() {
+            HoldTable<String, ThreadHold> own = holds.get();
+            ThreadHold lost = own == null ? null : own.get(name);
+            if (lost != null) leave(lost);
+        }
+
+        /** Returns whether this was the thread's last entry. */
+        private boolean leave(ThreadHold hold) {
+            if (--hold.entries > 0) return false;
+            HoldTable<String, ThreadHold> own = holds.get();
+            if (own != null) {
+                own.remove(name);
+                if (own.isEmpty()) holds.remove();
+            }
+            return true;
         }
 
         @Override
@@ -266,11 +286,7 @@ public final class HoldfastLockRegistry
                 throw new ConcurrentModificationException(
                         "the lock '" + name + "' had expired before its unlock(), or this thread never held it");
             ThreadHold hold = held(name);
-            if (--hold.entries > 0) return;
-            if (own != null) {
-                own.remove(name);
-                if (own.isEmpty()) holds.remove();
-            }
+            if (!leave(hold)) return;
             ReleaseOutcome outcome = hold.lease.release();
             if (outcome == ReleaseOutcome.EXPIRED || outcome == ReleaseOutcome.LOST)
                 throw new ConcurrentModificationException("the lock '" + name
