@@ -164,6 +164,17 @@ public final class ErrorReply extends RuntimeException {
     }
 
     /**
+     * {@return whether a script was refused because it has no keys, as by ElastiCache Serverless} The kind of that error is {@link
+     * Kind#UNKNOWN}: as {@link Kind#REFUSED}, each client's first server probe would count as a refused command.
+     *
+     * @param failure what the script failed with
+     */
+    public static boolean rejectsKeylessScript(Throwable failure) {
+        ErrorReply reply = of(failure);
+        return reply != null && reply.text.startsWith("ERR Lua scripts without any input keys");
+    }
+
+    /**
      * {@return whether a connection could not be opened because the server rejects its credentials}
      *
      * @param failure what connecting failed with

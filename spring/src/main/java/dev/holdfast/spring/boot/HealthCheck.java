@@ -5,6 +5,7 @@ import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.Script;
+import dev.holdfast.redis.internal.ErrorReply;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -62,7 +63,12 @@ final class HealthCheck {
 
     private static long roundTripNanos(RedisTransport node) {
         long start = System.nanoTime();
-        node.eval(ECHO, List.of(), List.of("PONG")).toCompletableFuture().join();
+        try {
+            node.eval(ECHO, List.of(), List.of("PONG")).toCompletableFuture().join();
+        } catch (CompletionException e) {
+            // The service has replied, and locks and counters work on it: their scripts have keys.
+            if (!ErrorReply.rejectsKeylessScript(e)) throw e;
+        }
         return System.nanoTime() - start;
     }
 }
