@@ -1,5 +1,5 @@
 /** The entry point: {@link dev.holdfast.Holdfast} connects to Redis, and provides locks, semaphores and counters. */
-@SuppressWarnings("module") // the one that its last line names is built after it
+@SuppressWarnings("module") // those that its last lines name are built after it
 module dev.holdfast {
     requires static transitive org.jspecify;
     requires transitive dev.holdfast.counter;
@@ -16,5 +16,6 @@ module dev.holdfast {
 
     exports dev.holdfast;
     exports dev.holdfast.internal to
+            dev.holdfast.spring,
             dev.holdfast.testing;
 }

@@ -1,4 +1,4 @@
-/** Not exported: what the test support needs of this module. */
+/** Not exported: what the test support and the Spring starter need of this module. */
 @NullMarked
 package dev.holdfast.internal;
 

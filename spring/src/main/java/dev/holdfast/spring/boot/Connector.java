@@ -1,11 +1,11 @@
 package dev.holdfast.spring.boot;
 
+import dev.holdfast.Holdfast;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.connection.ServerUri;
 import dev.holdfast.redis.failover.DeferredTransport;
-import dev.holdfast.redis.lettuce.LettuceTransport;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -77,19 +77,14 @@ final class Connector {
         return value == null || value.isBlank() ? null : value.strip();
     }
 
+    /** Does not connect: customizers may set credentials, certificates and timeouts first. */
     private Connection overUri(String uri) {
-        LettuceTransport.Builder builder;
-        try {
-            builder = LettuceTransport.builder(uri);
-        } catch (IllegalArgumentException e) {
-            throw HoldfastStartException.invalid("holdfast.uri", e);
-        }
+        Settings.apply("holdfast.uri", () -> Holdfast.builder(uri));
+        Duration timeout = commandTimeout();
         return new Connection(
-                open(
-                        "holdfast.uri",
-                        () -> builder.failFast(properties.failFast())
-                                .commandTimeout(commandTimeout())
-                                .connect()),
+                ConnectionSource.URI,
+                () -> Holdfast.builder(uri).failFast(properties.failFast()).commandTimeout(timeout),
+                null,
                 ServerUri.parse(uri).withoutLogins());
     }
 
@@ -101,13 +96,12 @@ final class Connector {
             Supplier<RedisTransport> connect = LettuceClient.isClient(factory)
                     ? new LettuceClient(factory, servers, timeout)::connect
                     : () -> JedisClient.connect(factory, servers, timeout);
-            return new Connection(open("spring.data.redis", () -> deferred(connect)), servers.description());
+            return open(ConnectionSource.SPRING_DATA, connect, servers.description());
         }
         if (REDISSON && RedissonConnection.isClient(client))
-            return new Connection(
-                    open(
-                            "the RedissonClient",
-                            () -> deferred(() -> RedissonConnection.connect(client, commandTimeout()))),
+            return open(
+                    ConnectionSource.REDISSON,
+                    () -> RedissonConnection.connect(client, commandTimeout()),
                     "the server of the RedissonClient");
         throw new HoldfastStartException(
                 "The property holdfast.client names '" + name + "', which is a "
@@ -115,10 +109,6 @@ final class Connector {
                 "Set holdfast.client to the name of a LettuceConnectionFactory, a JedisConnectionFactory or a"
                         + " RedissonClient.",
                 null);
-    }
-
-    private RedisTransport deferred(Supplier<RedisTransport> connect) {
-        return properties.failFast() ? connect.get() : DeferredTransport.connect(connect);
     }
 
     private Duration commandTimeout() {
@@ -129,15 +119,12 @@ final class Connector {
         return timeout;
     }
 
-    private static RedisTransport open(String settings, Supplier<RedisTransport> connect) {
+    private Connection open(ConnectionSource source, Supplier<RedisTransport> connect, String server) {
         try {
-            return connect.get();
+            return Connection.over(
+                    source, properties.failFast() ? connect.get() : DeferredTransport.connect(connect), server);
         } catch (BackendUnavailableException e) {
-            throw HoldfastStartException.unavailable(
-                    e,
-                    "Check " + settings
-                            + " and the server. To start without Redis, and to connect when it is there, set"
-                            + " holdfast.fail-fast=false.");
+            throw source.unreachable(e);
         }
     }
 }

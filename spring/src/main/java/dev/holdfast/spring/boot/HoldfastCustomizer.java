@@ -11,7 +11,8 @@ import dev.holdfast.Holdfast;
 public interface HoldfastCustomizer {
 
     /**
-     * Changes the settings. The connection's own, such as its timeout, belong to the Redis client.
+     * Changes the settings, after the properties were applied. Those of the connection, such as {@code connectTimeout} and {@code
+     * credentials}, need {@code holdfast.uri}: with the application's Redis client they fail startup.
      *
      * @param builder the settings of the client
      */
