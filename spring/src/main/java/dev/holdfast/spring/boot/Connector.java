@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.Advised;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
 /** Connects by the URI, else as the application's connection factory does, else through its Redisson client. */
@@ -19,13 +20,16 @@ final class Connector {
             isPresent("org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory");
     private static final boolean JEDIS = isPresent("redis.clients.jedis.JedisClientConfig");
     private static final boolean REDISSON = isPresent("org.redisson.api.RedissonClient");
+    private static final boolean TRACING = isPresent("io.micrometer.tracing.Tracer");
 
     private final HoldfastProperties properties;
+    private final ConfigurableListableBeanFactory beans;
     private final ClientChoice clients;
 
-    Connector(HoldfastProperties properties, ClientChoice clients) {
+    Connector(HoldfastProperties properties, ConfigurableListableBeanFactory beans) {
         this.properties = properties;
-        this.clients = clients;
+        this.beans = beans;
+        this.clients = new ClientChoice(beans);
     }
 
     private static boolean isPresent(String type) {
@@ -94,7 +98,7 @@ final class Connector {
             SpringDataServers servers = SpringDataServers.of(factory);
             Duration timeout = commandTimeout();
             Supplier<RedisTransport> connect = LettuceClient.isClient(factory)
-                    ? new LettuceClient(factory, servers, timeout)::connect
+                    ? new LettuceClient(factory, servers, timeout, TRACING && Tracers.existIn(beans))::connect
                     : () -> JedisClient.connect(factory, servers, timeout);
             return open(ConnectionSource.SPRING_DATA, connect, servers.description());
         }

@@ -7,6 +7,7 @@ import io.lettuce.core.AbstractRedisClient;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.resource.ClientResources;
+import io.lettuce.core.tracing.Tracing;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Optional;
@@ -25,8 +26,11 @@ final class LettuceClient {
     private final SpringDataServers servers;
     private final LettuceClientConfiguration settings;
     private final Duration commandTimeout;
+    private final boolean hasTracer;
 
-    LettuceClient(Object factory, SpringDataServers servers, Duration commandTimeout) {
+    /** @param hasTracer whether the application turns observations into spans */
+    LettuceClient(Object factory, SpringDataServers servers, Duration commandTimeout, boolean hasTracer) {
+        this.hasTracer = hasTracer;
         this.servers = servers;
         this.settings = ((LettuceConnectionFactory) factory).getClientConfiguration();
         this.commandTimeout = commandTimeout;
@@ -53,7 +57,9 @@ final class LettuceClient {
 
     /**
      * Threads of its own: Spring ends those of the application while a guarded method may still run, whose lease has to be
-     * renewed and released. All else is as the application has set it.
+     * renewed and released. All else is as the application has set it, except for tracing: renewals, probes and pipelined
+     * commands are sent outside the caller's trace context, so each would start a trace. Without a tracer, the same hook only
+     * feeds Lettuce's meters, and stays.
      */
     private ClientResources threads() {
         ClientResources.Builder own = ClientResources.builder();
@@ -62,7 +68,7 @@ final class LettuceClient {
                         .commandLatencyRecorder(application.commandLatencyRecorder())
                         .nettyCustomizer(application.nettyCustomizer())
                         .socketAddressResolver(application.socketAddressResolver())
-                        .tracing(application.tracing()));
+                        .tracing(hasTracer ? Tracing.disabled() : application.tracing()));
         return own.build();
     }
 
