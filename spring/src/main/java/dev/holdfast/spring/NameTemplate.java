@@ -133,7 +133,7 @@ final class NameTemplate {
         } catch (EvaluationException e) {
             throw new IllegalArgumentException("'" + text + "' cannot be evaluated: " + e.getMessage(), e);
         }
-        return values;
+        return Collections.unmodifiableList(values);
     }
 
     private static @Nullable Object unwrap(@Nullable Object value) {
