@@ -79,7 +79,8 @@ final class CommandTracingTest {
     @ValueSource(booleans = {true, false})
     void withoutATracerLettucesMetersCountOurCommands(boolean hasNoopTracer) {
         MeterRegistry meters = new SimpleMeterRegistry();
-        ApplicationContextRunner application = observedBy(new DefaultMeterObservationHandler(meters));
+        ApplicationContextRunner application =
+                observedBy(DefaultMeterObservationHandler.builder(meters).build());
         (hasNoopTracer ? application.withBean(Tracer.class, () -> Tracer.NOOP) : application).run(context -> {
             useHoldfast(context);
             await().untilAsserted(() -> assertThat(meters.find("lettuce")
