@@ -107,10 +107,18 @@ final class NodeTable {
         candidates().stream().filter(Node::isHealthy).forEach(queried::add);
         if (queried.stream().noneMatch(Node::isHealthy)) {
             queried.addAll(primaries);
-            Stream.concat(members.stream(), seeds.stream()).forEach(each -> queried.add(nodeAt(each)));
+            queried.addAll(allKnown());
             return List.copyOf(queried);
         }
         return queried.stream().limit(MAX_QUERIED).toList();
+    }
+
+    /** All nodes of the last topology, and the seeds. */
+    List<Node> allKnown() {
+        return Stream.concat(members.stream(), seeds.stream())
+                .distinct()
+                .map(this::nodeAt)
+                .toList();
     }
 
     /** Applies a new topology, connects to its primaries and closes nodes that are no longer used. */

@@ -6,6 +6,7 @@ import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.connection.Activity;
+import dev.holdfast.redis.connection.Address;
 import dev.holdfast.redis.connection.PeriodicTask;
 import java.time.Duration;
 import java.util.Arrays;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An {@linkplain Activity idle} client queries one node after its releases and otherwise every 30 to 40 s, and the others
  * only if that reports a change.
+ *
+ * <p>If no node has replied for a while, all of them may have new addresses. The query then goes to all known nodes and to the
+ * fallback seeds. A fallback seed may by now belong to another cluster, so its reply counts only if no known node replies.
  */
 final class TopologyRefresher {
 
@@ -39,9 +43,18 @@ final class TopologyRefresher {
     /** A query ends then with the replies that it has. If it has none, the late ones count: the link may be slow. */
     private static final long REPLY_TIMEOUT = Duration.ofMillis(500).toNanos();
 
+    /** Longer than the reconnect backoff, so that a dropped connection does not bring in the fallback seeds. */
+    private static final long FALLBACK_DELAY = Duration.ofSeconds(2).toNanos();
+
+    /** A node that has neither replied nor failed may only be slow. */
+    private static final long FALLBACK_DELAY_IF_SILENT =
+            Duration.ofSeconds(30).toNanos();
+
     private final TimeSource time;
     private final Activity activity;
     private final Supplier<List<Node>> nodesToQuery;
+    private final NodeTable nodes;
+    private final List<Address> fallbackSeeds;
     private final Consumer<Topology> onTopology;
     private final AtomicBoolean queryPending = new AtomicBoolean();
 
@@ -52,6 +65,13 @@ final class TopologyRefresher {
     private final AtomicInteger queriesInRow = new AtomicInteger();
     private final CompletableFuture<Void> first = new CompletableFuture<>();
     private volatile long lastQueryNanos;
+
+    /** When the first query since the last topology was sent; null if there was none. */
+    private volatile @Nullable Long unansweredSince;
+
+    /** Whether the last query failed at all its nodes. */
+    private volatile boolean lastQueryFailed;
+
     private volatile @Nullable Topology latest;
     private volatile Subscription periodic = () -> {};
     private volatile boolean closed;
@@ -61,7 +81,14 @@ final class TopologyRefresher {
      * @param onTopology receives each combined topology
      */
     TopologyRefresher(
-            TimeSource time, Activity activity, Supplier<List<Node>> nodesToQuery, Consumer<Topology> onTopology) {
+            TimeSource time,
+            Activity activity,
+            NodeTable nodes,
+            List<Address> fallbackSeeds,
+            Supplier<List<Node>> nodesToQuery,
+            Consumer<Topology> onTopology) {
+        this.nodes = nodes;
+        this.fallbackSeeds = List.copyOf(fallbackSeeds);
         this.time = time;
         this.activity = activity;
         this.nodesToQuery = nodesToQuery;
@@ -122,10 +149,25 @@ final class TopologyRefresher {
         if (closed) return;
         requested = false;
         lastQueryNanos = time.nanos();
-        List<Node> queried = nodesToQuery.get();
-        TopologyQuery query = new TopologyQuery(queried.size());
-        queried.forEach(query::query);
-        if (queried.isEmpty()) query.finish();
+        if (unansweredSince == null) unansweredSince = lastQueryNanos;
+        boolean fallsBack = hasLostAllNodes();
+        List<Node> known = fallsBack ? nodes.allKnown() : nodesToQuery.get();
+        List<Node> fallbacks = fallsBack
+                ? fallbackSeeds.stream()
+                        .map(nodes::nodeAt)
+                        .filter(seed -> !known.contains(seed))
+                        .toList()
+                : List.of();
+        TopologyQuery query = new TopologyQuery(known.size() + fallbacks.size());
+        known.forEach(node -> query.query(node, query.views));
+        fallbacks.forEach(seed -> query.query(seed, query.fallbackViews));
+        if (known.isEmpty() && fallbacks.isEmpty()) query.finish();
+    }
+
+    private boolean hasLostAllNodes() {
+        Long since = unansweredSince;
+        if (since == null || latest == null || fallbackSeeds.isEmpty()) return false;
+        return time.nanos() - since >= (lastQueryFailed ? FALLBACK_DELAY : FALLBACK_DELAY_IF_SILENT);
     }
 
     private long randomBetween(long least, long most) {
@@ -136,6 +178,7 @@ final class TopologyRefresher {
     private final class TopologyQuery {
 
         private final Queue<NodeView> views = new ConcurrentLinkedQueue<>();
+        private final Queue<NodeView> fallbackViews = new ConcurrentLinkedQueue<>();
         private final AtomicInteger unanswered;
         private final AtomicBoolean finished = new AtomicBoolean();
         private final Subscription timer;
@@ -151,22 +194,22 @@ final class TopologyRefresher {
             timer = time.schedule(REPLY_TIMEOUT, this::finish);
         }
 
-        void query(Node node) {
+        void query(Node node, Queue<NodeView> replies) {
             node.command(List.of("CLUSTER", "NODES"), true).whenComplete((reply, failure) -> {
                 Throwable cause = failure == null ? null : Futures.cause(failure);
                 node.recordOutcome(cause);
-                if (cause == null) read(node, String.join("\n", reply));
+                if (cause == null) read(node, String.join("\n", reply), replies);
                 else lastFailure = cause;
                 if (unanswered.decrementAndGet() == 0) finish();
                 if (cause == null && endedEmpty) reportLate();
             });
         }
 
-        private void read(Node node, String reply) {
+        private void read(Node node, String reply, Queue<NodeView> replies) {
             try {
                 NodeView view = NodeView.of(reply, node.address().host());
                 node.recordView(view);
-                views.add(view);
+                replies.add(view);
             } catch (RuntimeException e) {
                 lastFailure = e;
             }
@@ -176,9 +219,10 @@ final class TopologyRefresher {
             if (!finished.compareAndSet(false, true)) return;
             timer.close();
             endedEmpty = views.isEmpty();
+            lastQueryFailed = endedEmpty && unanswered.get() == 0;
             reporting.lock();
             try {
-                report(List.copyOf(views));
+                report();
             } finally {
                 reporting.unlock();
                 queryPending.set(false);
@@ -189,17 +233,19 @@ final class TopologyRefresher {
         private void reportLate() {
             reporting.lock();
             try {
-                if (latest == replaces) report(List.copyOf(views));
+                if (latest == replaces) report();
             } finally {
                 reporting.unlock();
             }
         }
 
-        private void report(List<NodeView> received) {
+        private void report() {
             if (closed) return;
+            List<NodeView> received = List.copyOf(views.isEmpty() ? fallbackViews : views);
             if (!received.isEmpty()) {
                 Topology topology = Topology.of(received);
                 latest = replaces = topology;
+                unansweredSince = null;
                 onTopology.accept(topology);
                 first.complete(null);
             } else if (unanswered.get() == 0 && lastFailure != null) {

@@ -71,6 +71,17 @@ final class Primary implements Server {
                 .toList();
     }
 
+    /** The node addresses in the client's cluster configuration; empty if it has none. */
+    List<Address> seeds() {
+        Config config = redisson.getServiceManager().getCfg();
+        if (!config.isClusterConfig()) return List.of();
+        // Returns the existing cluster configuration, and changes nothing.
+        return config.useClusterServers().getNodeAddresses().stream()
+                .map(RedisURI::new)
+                .map(uri -> new Address(uri.getHost(), uri.getPort()))
+                .toList();
+    }
+
     /** Another node of the same cluster, with the same credentials and options. */
     Server at(Address address) {
         return at(NodeType.MASTER, address);
@@ -81,11 +92,11 @@ final class Primary implements Server {
         RedisURI uri = redisson.getServiceManager().toURI(scheme, address.host(), Integer.toString(address.port()));
         // The name in the certificates of a cluster whose nodes announce addresses.
         String name = client().getConfig().getSslHostname();
-        RedisClient client = manager().createClient(type, uri, name);
         return new Server() {
             @Override
             public RedisClient client() {
-                return client;
+                // A client resolves its host name only once, and a restarted pod has a new IP address.
+                return manager().createClient(type, uri, name);
             }
 
             @Override

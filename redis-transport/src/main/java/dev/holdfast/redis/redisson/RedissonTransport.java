@@ -119,7 +119,8 @@ public final class RedissonTransport extends ForwardingTransport {
             server.close();
         }
         RedissonConnector connector = new RedissonConnector(primary, CONNECT_TIMEOUT, commandTimeout);
-        return new RedissonTransport(primary, ClusterTransport.open(connector, knownNodes, attempt, commandTimeout));
+        return new RedissonTransport(
+                primary, ClusterTransport.open(connector, knownNodes, primary.seeds(), attempt, commandTimeout));
     }
 
     /** Connects to the client's only server, which may turn out to be a cluster node. */

@@ -29,15 +29,22 @@ final class FakeCluster {
     final FakeNetwork network = new FakeNetwork(time);
     final List<FakeNode> nodes = new ArrayList<>();
     final FakeNode spare;
+
+    /** At the address that the application's client was given. Not a member of the cluster. */
+    final FakeNode seed = new FakeNode(SHARDS + 2);
+
     final ClusterTransport transport;
+    private String replicaLine = "";
 
     FakeCluster() {
         for (int i = 0; i <= SHARDS; i++) nodes.add(new FakeNode(i + 1));
         spare = nodes.get(SHARDS);
         for (FakeNode node : nodes) for (int i = 0; i < SHARDS; i++) node.claims.add(new Claim(nodes.get(i), 1));
+        for (int i = 0; i < SHARDS; i++) seed.claims.add(new Claim(seed, 3));
         transport = new ClusterTransport(
                 network,
                 List.of(nodes.get(0).address),
+                List.of(seed.address),
                 ConnectAttempt.now("the fake cluster", Duration.ofMinutes(1), failure -> null),
                 FakeNetwork.TIMEOUT,
                 time,
@@ -80,6 +87,11 @@ final class FakeCluster {
     /** Tells these nodes that a shard has a new owner. */
     void move(int shard, FakeNode to, List<FakeNode> informed) {
         for (FakeNode node : informed) node.claims.set(shard, new Claim(to, 2));
+    }
+
+    /** Makes all nodes report the spare node as a replica. */
+    void announceSpare() {
+        replicaLine = "\nid " + spare.address + "@1 slave id 0 0 1 connected";
     }
 
     private record Claim(FakeNode owner, long epoch) {}
@@ -147,7 +159,7 @@ final class FakeCluster {
             return IntStream.range(0, SHARDS)
                     .mapToObj(i -> "id " + claims.get(i).owner.address + "@1 master - 0 0 " + claims.get(i).epoch
                             + " connected " + i * SLOTS_EACH + "-" + ((i + 1) * SLOTS_EACH - 1))
-                    .collect(Collectors.joining("\n"));
+                    .collect(Collectors.joining("\n", "", replicaLine));
         }
     }
 }

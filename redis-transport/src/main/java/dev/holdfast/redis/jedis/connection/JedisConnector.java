@@ -99,7 +99,7 @@ public record JedisConnector(
             }
             commands.close();
         }
-        return ClusterTransport.open(this, uri.hosts(), attempt, commandTimeout);
+        return ClusterTransport.open(this, uri.hosts(), List.of(), attempt, commandTimeout);
     }
 
     /**
