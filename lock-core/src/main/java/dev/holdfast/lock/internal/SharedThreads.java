@@ -1,7 +1,9 @@
 package dev.holdfast.lock.internal;
 
 import java.lang.System.Logger.Level;
+import java.util.Arrays;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -34,15 +36,32 @@ final class SharedThreads {
     /** To be called by a thread of a class of its own that is about to wait. */
     static void waits(Thread thread) {
         if (!isShared(thread)) return;
-        String method = method();
+        Optional<StackWalker.StackFrame> call = call();
+        String method = call.map(StackWalker.StackFrame::getMethodName).orElse("the call");
         if (TOLD.add(method))
             LOG.log(
                     Level.WARNING,
                     "{0} waits on thread {1}, which serves other requests too: none of them goes on meanwhile."
-                            + " There, call {2}.",
+                            + " {2}.",
                     method,
                     thread.getName(),
-                    method.equals("close") ? "releaseAsync on a lease, and close nothing else" : method + "Async");
+                    advice(method, call.filter(SharedThreads::hasAsyncVariant).isPresent()));
+    }
+
+    private static String advice(String method, boolean hasAsyncVariant) {
+        if (method.equals("close")) return "There, call releaseAsync on a lease, and close nothing else";
+        return hasAsyncVariant ? "There, call " + method + "Async" : "Call it on a thread that may block";
+    }
+
+    private static boolean hasAsyncVariant(StackWalker.StackFrame call) {
+        String name = call.getMethodName() + "Async";
+        try {
+            return Arrays.stream(call.getDeclaringClass().getMethods())
+                    .anyMatch(method -> method.getName().equals(name));
+        } catch (LinkageError e) {
+            // A signature names a class of an optional dependency.
+            return false;
+        }
     }
 
     private static boolean isShared(Thread thread) {
@@ -66,12 +85,10 @@ final class SharedThreads {
     }
 
     /** The method that the application has called. */
-    private static String method() {
-        return StackWalker.getInstance()
+    private static Optional<StackWalker.StackFrame> call() {
+        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
                 .walk(frames -> frames.takeWhile(frame -> frame.getClassName().startsWith("dev.holdfast."))
                         .filter(frame -> !frame.getMethodName().startsWith("lambda$"))
-                        .reduce((inner, outer) -> outer))
-                .map(StackWalker.StackFrame::getMethodName)
-                .orElse("the call");
+                        .reduce((inner, outer) -> outer));
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.holdfast.lock.testing.Logs;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,9 +44,32 @@ class SharedThreadsTest {
         assertThat(logs.messages()).isEmpty();
     }
 
+    @Test
+    void aMethodWithoutAnAsynchronousVariantIsToBeCalledOnAnotherThread() throws InterruptedException {
+        waitOn("nioEventLoopGroup-4-1", SharedThreadsTest::connectHere);
+        assertThat(logs.messages())
+                .singleElement()
+                .asString()
+                .contains("connectHere waits", "on a thread that may block")
+                .doesNotContain("Async");
+    }
+
+    private static void connectHere(CompletableFuture<String> stage) {
+        Blocking.join(stage);
+    }
+
+    /** The variant that the warning finds by its name. */
+    public static CompletableFuture<String> waitHereAsync(CompletableFuture<String> stage) {
+        return stage;
+    }
+
     private static void waitOn(String name) throws InterruptedException {
+        waitOn(name, SharedThreadsTest::waitHere);
+    }
+
+    private static void waitOn(String name, Consumer<CompletableFuture<String>> call) throws InterruptedException {
         CompletableFuture<String> stage = new CompletableFuture<>();
-        Thread thread = new Worker(name, () -> waitHere(stage));
+        Thread thread = new Worker(name, () -> call.accept(stage));
         thread.start();
         while (!Blocking.isWaiting(thread)) LockSupport.parkNanos(1_000_000);
         stage.complete("over");
