@@ -5,6 +5,7 @@ import dev.holdfast.cli.doctor.Finding;
 import dev.holdfast.cli.doctor.Finding.Level;
 import dev.holdfast.cli.show.Json;
 import dev.holdfast.cli.text.PlainText;
+import dev.holdfast.cli.tls.TlsAdvice;
 import java.io.PrintWriter;
 import java.time.InstantSource;
 import java.util.List;
@@ -48,7 +49,7 @@ final class DoctorCommand implements Callable<Integer> {
     public Integer call() {
         List<Finding> findings = new Doctor(
                         server.connector(), server::connect, InstantSource.system(), server.namespace())
-                .examine(user);
+                .examine(user).stream().map(this::withTlsAdvice).toList();
         PrintWriter out = ListCommand.output(spec);
         if (json)
             out.println(Json.text(writer -> {
@@ -68,6 +69,13 @@ final class DoctorCommand implements Callable<Integer> {
             }));
         else findings.forEach(finding -> print(finding, out));
         return findings.stream().anyMatch(each -> each.level() == Level.PROBLEM) ? ExitCode.NEGATIVE : 0;
+    }
+
+    private Finding withTlsAdvice(Finding finding) {
+        return server.tlsAdvice(finding.text())
+                .map(advice -> new Finding(
+                        finding.level(), finding.check(), TlsAdvice.withoutSchemeHint(finding.text()), advice))
+                .orElse(finding);
     }
 
     private static void print(Finding finding, PrintWriter out) {

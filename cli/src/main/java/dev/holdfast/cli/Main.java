@@ -5,6 +5,7 @@ import dev.holdfast.cli.text.Console;
 import dev.holdfast.cli.text.Durations;
 import dev.holdfast.cli.text.LogMessages;
 import dev.holdfast.cli.text.PlainText;
+import dev.holdfast.cli.tls.TlsAdvice;
 import dev.holdfast.lock.HoldfastException;
 import dev.holdfast.lock.SemaphoreSizeException;
 import dev.holdfast.lock.internal.AsyncLog;
@@ -16,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /** The entry point of the command. */
@@ -73,7 +75,7 @@ public final class Main {
             Console.error("Try '" + failure.getCommandLine().getCommandSpec().qualifiedName() + " --help'.");
             return ExitCode.USAGE;
         });
-        line.setExecutionExceptionHandler((failure, command, parsed) -> report(failure));
+        line.setExecutionExceptionHandler((failure, command, parsed) -> report(withTlsAdvice(failure, command)));
         return line;
     }
 
@@ -84,6 +86,18 @@ public final class Main {
         } catch (IllegalArgumentException e) {
             throw new CommandLine.TypeConversionException(String.valueOf(e.getMessage()));
         }
+    }
+
+    private static Exception withTlsAdvice(Exception failure, CommandLine command) {
+        if (!(failure instanceof HoldfastException)) return failure;
+        String message = String.valueOf(failure.getMessage());
+        return command.getMixins().values().stream()
+                .flatMap(mixin ->
+                        mixin instanceof ServerOptions server ? server.tlsAdvice(message).stream() : Stream.empty())
+                .findFirst()
+                .<Exception>map(advice ->
+                        new Failure(ExitCode.UNAVAILABLE, TlsAdvice.withoutSchemeHint(message) + ". " + advice))
+                .orElse(failure);
     }
 
     private static int report(Exception failure) {

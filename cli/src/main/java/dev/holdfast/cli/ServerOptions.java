@@ -1,5 +1,7 @@
 package dev.holdfast.cli;
 
+import dev.holdfast.cli.tls.TlsAdvice;
+import dev.holdfast.cli.tls.TlsSettings;
 import dev.holdfast.redis.NamespacedTransport;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.connection.ServerUri;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +28,6 @@ import redis.clients.jedis.JedisClientConfig;
 
 /** Where Redis is: every subcommand has these options. */
 public final class ServerOptions {
-
-    private static final JedisClientConfig SETTINGS =
-            DefaultJedisClientConfig.builder().clientName("holdfast-cli").build();
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
@@ -51,6 +51,33 @@ public final class ServerOptions {
             paramLabel = "NAME",
             description = "The namespace (key prefix) that the applications use.")
     private @Nullable String namespace;
+
+    @Option(
+            names = "--cacert",
+            paramLabel = "FILE",
+            description = "A PEM file with the CA certificates to trust. Default: HOLDFAST_CACERT, or else the JVM's"
+                    + " trust store.")
+    private @Nullable Path authorities;
+
+    @Option(
+            names = "--cert",
+            paramLabel = "FILE",
+            description = "A PEM file with the client certificate for mutual TLS. Default: HOLDFAST_CERT, or else the"
+                    + " JVM's key store.")
+    private @Nullable Path certificate;
+
+    @Option(
+            names = "--key",
+            paramLabel = "FILE",
+            description = "A PEM file with the certificate's unencrypted private key. Default: HOLDFAST_KEY, or else"
+                    + " the certificate's file.")
+    private @Nullable Path key;
+
+    /** Kept, because a certificate's file may be a pipe. */
+    private @Nullable JedisClientConfig settings;
+
+    /** Null unless the address is one for TLS. */
+    private @Nullable TlsSettings tls;
 
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec command;
@@ -120,10 +147,44 @@ public final class ServerOptions {
     JedisConnector connector() {
         ServerUri uri = uri();
         try {
-            return new JedisConnector(uri, SETTINGS, CONNECT_TIMEOUT, uri.timeout());
+            if (settings == null) settings = settings(uri, System.getenv());
+            return new JedisConnector(uri, settings, CONNECT_TIMEOUT, uri.timeout());
         } catch (IllegalArgumentException e) {
             throw Failure.usage(String.valueOf(e.getMessage()));
         }
+    }
+
+    /** The variables apply only to a TLS address, and HOLDFAST_KEY only beside a certificate. */
+    JedisClientConfig settings(ServerUri uri, Map<String, String> environment) {
+        DefaultJedisClientConfig.Builder config =
+                DefaultJedisClientConfig.builder().clientName("holdfast-cli");
+        if (!uri.tls()) {
+            if (levels().stream()
+                    .anyMatch(level -> level.authorities != null || level.certificate != null || level.key != null))
+                throw Failure.usage("--cacert, --cert and --key need TLS: use a rediss:// URI");
+            return config.build();
+        }
+        tls = new TlsSettings(
+                path(level -> level.authorities, environment.get("HOLDFAST_CACERT")),
+                path(level -> level.certificate, environment.get("HOLDFAST_CERT")),
+                path(level -> level.key, environment.get("HOLDFAST_KEY")));
+        if (tls.certificate() == null && path(level -> level.key, null) != null)
+            throw Failure.usage("--key needs --cert");
+        return config.sslOptions(tls.load(uri.verification(), System.getProperties()))
+                .build();
+    }
+
+    /** What to do about a failure of this command's connection, if that may lie in TLS. */
+    Optional<String> tlsAdvice(String failure) {
+        return tls == null ? Optional.empty() : TlsAdvice.of(failure, tls.hasCertificate(System.getProperties()));
+    }
+
+    private @Nullable Path path(Function<ServerOptions, @Nullable Path> option, @Nullable String variable) {
+        for (ServerOptions level : levels()) {
+            Path path = option.apply(level);
+            if (path != null) return path;
+        }
+        return variable == null || variable.isBlank() ? null : Path.of(variable);
     }
 
     /**
