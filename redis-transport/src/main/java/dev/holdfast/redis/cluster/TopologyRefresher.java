@@ -47,8 +47,7 @@ final class TopologyRefresher {
     private static final long FALLBACK_DELAY = Duration.ofSeconds(2).toNanos();
 
     /** A node that has neither replied nor failed may only be slow. */
-    private static final long FALLBACK_DELAY_IF_SILENT =
-            Duration.ofSeconds(30).toNanos();
+    private static final long FALLBACK_DELAY_IF_SILENT = Duration.ofSeconds(30).toNanos();
 
     private final TimeSource time;
     private final Activity activity;
