@@ -38,6 +38,13 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Only BlockHound itself loads the integration. -->
+      <groupId>io.projectreactor.tools</groupId>
+      <artifactId>blockhound</artifactId>
+      <version>1.0.17.RELEASE</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <!-- The page of all meters is written by a test. -->
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
@@ -103,7 +110,7 @@
             <!-- Packages that are not exported. -->
             <exclude>%regex[.*/(internal|engine|introspect|access|cluster|connection|failover)/.*]</exclude>
             <!-- These need optional libraries. The Javadoc of their own modules has them. -->
-            <exclude>%regex[.*/(jedis|micrometer|redisson|resilience4j)/.*]</exclude>
+            <exclude>%regex[.*/(blockhound|jedis|micrometer|redisson|resilience4j)/.*]</exclude>
           </sourceFileExcludes>
           <additionalDependencies>
             <!-- For the classes of its own internal package. -->

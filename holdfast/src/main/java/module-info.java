@@ -13,6 +13,8 @@ module dev.holdfast {
     requires io.netty.resolver.dns;
     // Keep-alive and TCP user timeout are options of this one.
     requires jdk.net;
+    // Its service is in META-INF/services alone: with "provides", this module would not resolve without BlockHound.
+    requires static reactor.blockhound;
 
     exports dev.holdfast;
     exports dev.holdfast.internal to

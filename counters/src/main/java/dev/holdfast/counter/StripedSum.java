@@ -1,5 +1,6 @@
 package dev.holdfast.counter;
 
+import dev.holdfast.lock.internal.Mutex;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.math.BigInteger;
@@ -36,7 +37,7 @@ final class StripedSum {
     private final int mask = mask(Runtime.getRuntime().availableProcessors());
     private final long[] stripes = new long[(mask + 2) * PADDING];
     private final int notice;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final ReentrantLock lock = new Mutex();
     private BigInteger remainder = BigInteger.ZERO;
     private boolean closed;
 

@@ -8,6 +8,7 @@ import dev.holdfast.counter.spi.IdStore;
 import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.lock.internal.Mutex;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ final class LeasedIds implements IdSequence {
      */
     private volatile boolean nextBlockCovered;
 
-    private final ReentrantLock lock = new ReentrantLock();
+    private final ReentrantLock lock = new Mutex();
     private final Deque<Block> ready = new ArrayDeque<>();
     private final Deque<CompletableFuture<Long>> waiting = new ArrayDeque<>();
     private int leases;

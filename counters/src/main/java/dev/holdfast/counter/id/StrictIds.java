@@ -13,6 +13,7 @@ import dev.holdfast.counter.spi.Operation;
 import dev.holdfast.counter.spi.Request;
 import dev.holdfast.counter.spi.Steps;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.Mutex;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -35,7 +36,7 @@ final class StrictIds implements IdSequence {
     private final AtomicCounter counter;
 
     private volatile boolean strict;
-    private final ReentrantLock lock = new ReentrantLock();
+    private final ReentrantLock lock = new Mutex();
     private final Deque<CompletableFuture<Long>> queued = new ArrayDeque<>();
 
     StrictIds(Counters counters, String name, IdOptions options) {

@@ -2,6 +2,7 @@ package dev.holdfast.lock.election;
 
 import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.TimeSource;
@@ -29,7 +30,7 @@ public final class LeaderObserver implements AutoCloseable {
     private final TimeSource time;
     private final Consumer<Optional<Leader>> onChange;
     private final OrderedCallbacks callbacks;
-    private final ReentrantLock mutex = new ReentrantLock();
+    private final ReentrantLock mutex = new Mutex();
     private volatile Optional<Leader> last = Optional.empty();
     private boolean answered;
     private boolean closed;

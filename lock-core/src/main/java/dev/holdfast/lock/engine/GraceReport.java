@@ -3,6 +3,7 @@ package dev.holdfast.lock.engine;
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Durations;
 import dev.holdfast.lock.internal.GracePolicy;
+import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.internal.ReclaimingStore.Outcome;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.TimeSource;
@@ -22,7 +23,7 @@ final class GraceReport {
     private final TimerQueue timers;
     private final ClientEvents events;
     private final TimerQueue.Timer timer = new TimerQueue.Timer(this::flush);
-    private final ReentrantLock mutex = new ReentrantLock();
+    private final ReentrantLock mutex = new Mutex();
 
     /** Null while no report is due. */
     private @Nullable Map<Outcome, Integer> counts;

@@ -3,6 +3,7 @@ package dev.holdfast.lock.engine;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.HoldTable;
+import dev.holdfast.lock.internal.Mutex;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -21,7 +22,7 @@ public final class ReentrantHolds {
 
     private final ThreadLocal<AtomicReference<@Nullable HoldTable<Subject, ReentrantHold>>> boxes = new ThreadLocal<>();
 
-    private final ReentrantLock mutex = new ReentrantLock();
+    private final ReentrantLock mutex = new Mutex();
 
     /**
      * The boxes of all threads that hold something. After the client was closed, also what was in them: the threads still

@@ -35,7 +35,7 @@ public final class CallbackPool implements Executor {
             new ConcurrentSkipListSet<>((a, b) -> Long.signum(a.due != b.due ? a.due - b.due : a.number - b.number));
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicLong turns = new AtomicLong();
-    private final ReentrantLock enqueueing = new ReentrantLock();
+    private final ReentrantLock enqueueing = new Mutex();
     private final ThreadPoolExecutor threads;
     private final Executor starter;
     private final TimeSource time;

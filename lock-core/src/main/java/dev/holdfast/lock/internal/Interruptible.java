@@ -15,7 +15,7 @@ public final class Interruptible {
         T run() throws X;
     }
 
-    private final ReentrantLock mutex = new ReentrantLock();
+    private final ReentrantLock mutex = new Mutex();
     private @Nullable Thread worker;
     private boolean wanted;
     private boolean ours;

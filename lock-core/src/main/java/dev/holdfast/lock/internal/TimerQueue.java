@@ -77,7 +77,7 @@ public final class TimerQueue {
 
     private final TimeSource time;
     private final Runnable afterFiring;
-    private final ReentrantLock mutex = new ReentrantLock();
+    private final ReentrantLock mutex = new Mutex();
 
     /** By the start of the time that they cover. None is empty. */
     private final TreeMap<Long, List<Timer>> buckets = new TreeMap<>(BY_TIME);

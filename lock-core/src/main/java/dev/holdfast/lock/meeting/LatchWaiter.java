@@ -1,5 +1,6 @@
 package dev.holdfast.lock.meeting;
 
+import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.meeting.MeetingStore.LatchState;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
@@ -11,7 +12,7 @@ final class LatchWaiter {
     /** Whether the latch opened. Completing this future from outside ends the wait. */
     final CompletableFuture<Boolean> result = new CompletableFuture<>();
 
-    private final ReentrantLock mutex = new ReentrantLock();
+    private final ReentrantLock mutex = new Mutex();
     private long askedBefore;
     private @Nullable LatchState first;
     private @Nullable Throwable failure;

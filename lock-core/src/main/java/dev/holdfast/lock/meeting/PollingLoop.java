@@ -2,6 +2,7 @@ package dev.holdfast.lock.meeting;
 
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
@@ -40,7 +41,7 @@ final class PollingLoop<A> {
     private final long interval;
     private final long patience;
     private final Query<A> query;
-    private final ReentrantLock mutex = new ReentrantLock();
+    private final ReentrantLock mutex = new Mutex();
     private final CompletableFuture<Void> idle = new CompletableFuture<>();
     private long asked;
     private boolean asking;

@@ -3,6 +3,7 @@ package dev.holdfast.lock.memory;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.HoldfastException;
 import dev.holdfast.lock.internal.AsyncLog;
+import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.spi.Subscription;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,7 +26,7 @@ final class InMemoryState<L> {
 
     private static final System.Logger LOG = AsyncLog.of(InMemoryState.class.getName());
 
-    private final ReentrantLock mutex = new ReentrantLock();
+    private final ReentrantLock mutex = new Mutex();
     private final Map<String, L> clients = new HashMap<>();
     private boolean closed;
 

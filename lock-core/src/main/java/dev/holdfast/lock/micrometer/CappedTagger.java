@@ -1,6 +1,7 @@
 package dev.holdfast.lock.micrometer;
 
 import dev.holdfast.lock.internal.AsyncLog;
+import dev.holdfast.lock.internal.Mutex;
 import java.lang.System.Logger.Level;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,7 +15,7 @@ final class CappedTagger implements NameTagger {
     private final NameTagger tagger;
     private final int maxValues;
     private final String what;
-    private final ReentrantLock mutex = new ReentrantLock();
+    private final ReentrantLock mutex = new Mutex();
     private final Map<String, String> values = new HashMap<>();
     private boolean full;
 

@@ -3,6 +3,7 @@ package dev.holdfast.lock.quorum;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.quorum.VoteCounter.Result;
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.spi.OwnerId;
@@ -54,7 +55,7 @@ final class QuorumLease {
     private final String name;
     private final OwnerId owner;
     private final LongConsumer onTurn;
-    private final ReentrantLock mutex = new ReentrantLock();
+    private final ReentrantLock mutex = new Mutex();
     private final List<MemberVote> votes;
 
     /** The vote at the coordinator while the owner queues there; else null. */

@@ -3,6 +3,7 @@ package dev.holdfast.lock.quorum;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.HoldfastException;
 import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.internal.ReplyTimeout;
 import dev.holdfast.lock.internal.TimerQueue;
 import dev.holdfast.lock.spi.TimeSource;
@@ -30,7 +31,7 @@ final class VoteCounter {
         UNDECIDED
     }
 
-    private final ReentrantLock mutex = new ReentrantLock();
+    private final ReentrantLock mutex = new Mutex();
     private final int size;
     private final int majority;
     private final @Nullable Member coordinator;

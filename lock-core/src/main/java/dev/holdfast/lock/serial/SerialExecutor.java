@@ -5,6 +5,7 @@ import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.serial.Submission.Body;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.TimeSource;
@@ -73,7 +74,7 @@ public final class SerialExecutor implements AutoCloseable {
     private final int backlog;
     private final Duration grace;
 
-    private final ReentrantLock mutex = new ReentrantLock();
+    private final ReentrantLock mutex = new Mutex();
     private final Map<String, KeyQueue> queues = new HashMap<>();
     private final CompletableFuture<Void> idle = new CompletableFuture<>();
     private long submitted;

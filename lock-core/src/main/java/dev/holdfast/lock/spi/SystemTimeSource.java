@@ -2,6 +2,7 @@ package dev.holdfast.lock.spi;
 
 import dev.holdfast.lock.internal.DaemonThreads;
 import dev.holdfast.lock.internal.Headroom;
+import dev.holdfast.lock.internal.Mutex;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +24,7 @@ final class SystemTimeSource implements TimeSource {
     private static final long LONGEST_FAREWELL_MILLIS = 100;
 
     private final ScheduledThreadPoolExecutor timer;
-    private final ReentrantLock mutex = new ReentrantLock();
+    private final ReentrantLock mutex = new Mutex();
     private int keepers;
     private volatile @Nullable Thread thread;
 
@@ -64,7 +65,12 @@ final class SystemTimeSource implements TimeSource {
     @Override
     public Subscription schedule(long delayNanos, Runnable task) {
         Future<?> scheduled = timer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
-        return () -> scheduled.cancel(false);
+        return () -> cancel(scheduled);
+    }
+
+    /** A method of its own, so that BlockHound can allow the wait for the lock of the timer's queue. */
+    private static void cancel(Future<?> scheduled) {
+        scheduled.cancel(false);
     }
 
     @Override

@@ -26,8 +26,12 @@ final class Weaver extends ClassLoader {
     static final String WOVEN = "dev.holdfast.";
 
     /** Loaded anew like all others, but without hooks: each operation of a store is one step, and so is reading a clock. */
-    private static final List<String> WHOLE =
-            List.of("dev.holdfast.lock.memory.", "dev.holdfast.counter.memory.", "dev.holdfast.lock.testing.");
+    private static final List<String> WHOLE = List.of(
+            "dev.holdfast.lock.memory.",
+            "dev.holdfast.counter.memory.",
+            "dev.holdfast.lock.testing.",
+            // Its callers have the hook, which would otherwise call itself.
+            "dev.holdfast.lock.internal.Mutex");
 
     private static final String HOOKS = Type.getInternalName(Hooks.class);
     private static final String CONCURRENT = "java/util/concurrent/";

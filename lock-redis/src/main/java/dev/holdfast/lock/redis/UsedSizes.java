@@ -1,6 +1,7 @@
 package dev.holdfast.lock.redis;
 
 import dev.holdfast.lock.internal.AsyncLog;
+import dev.holdfast.lock.internal.Mutex;
 import java.lang.System.Logger.Level;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -17,7 +18,7 @@ final class UsedSizes {
 
     private record Use(String name, int size) {}
 
-    private final ReentrantLock mutex = new ReentrantLock();
+    private final ReentrantLock mutex = new Mutex();
     private final Map<Use, Integer> used = new LinkedHashMap<>();
 
     /** Returns the scripts' argument {@code used}: see {@code share_size.lua}. */

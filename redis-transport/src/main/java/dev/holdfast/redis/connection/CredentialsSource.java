@@ -2,6 +2,7 @@ package dev.holdfast.redis.connection;
 
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.Credentials;
@@ -37,7 +38,7 @@ public final class CredentialsSource {
             Duration.ofMillis(Long.getLong(INTERVAL, 60_000)).toNanos();
 
     /** Guards the fields below. */
-    private final ReentrantLock lock = new ReentrantLock();
+    private final ReentrantLock lock = new Mutex();
 
     private final List<Login> logins = new ArrayList<>();
     private @Nullable Subscription next;

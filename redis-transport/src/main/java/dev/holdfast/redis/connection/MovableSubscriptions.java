@@ -1,5 +1,6 @@
 package dev.holdfast.redis.connection;
 
+import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.spi.Subscription;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +21,7 @@ import java.util.function.Supplier;
  */
 public final class MovableSubscriptions {
 
-    private final ReentrantLock lock = new ReentrantLock();
+    private final ReentrantLock lock = new Mutex();
     private final List<Subscriber> subscribers = new CopyOnWriteArrayList<>();
 
     /** Whether nobody is subscribed. */

@@ -2,6 +2,7 @@ package dev.holdfast.redis.connection;
 
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.spi.Copies;
 import dev.holdfast.redis.Waited;
 import java.util.ArrayDeque;
@@ -36,7 +37,7 @@ final class ReplicationWaitQueue {
     private final Supplier<CompletionStage<CommandConnection>> connect;
 
     /** Guards the fields below. No thread blocks while it holds this lock. */
-    private final ReentrantLock mutex = new ReentrantLock();
+    private final ReentrantLock mutex = new Mutex();
 
     private final Deque<Entry> waiting = new ArrayDeque<>();
     private boolean batchInFlight;

@@ -8,6 +8,7 @@ import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.DelayedCommands;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.spi.Copies;
 import dev.holdfast.lock.spi.Subscription;
@@ -93,7 +94,7 @@ public final class PrimaryTransport implements RedisTransport {
     private volatile boolean troubled;
 
     /** Guards {@code targetAddress} and {@code serving}. No thread blocks while it holds this lock. */
-    private final ReentrantLock lock = new ReentrantLock();
+    private final ReentrantLock lock = new Mutex();
 
     private @Nullable Address targetAddress;
     private volatile @Nullable PrimaryConnection serving;

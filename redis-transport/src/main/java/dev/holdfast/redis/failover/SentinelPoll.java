@@ -1,6 +1,7 @@
 package dev.holdfast.redis.failover;
 
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.internal.Mutex;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SentinelPoll {
 
-    private final ReentrantLock lock = new ReentrantLock();
+    private final ReentrantLock lock = new Mutex();
     private final CompletableFuture<SentinelView> result = new CompletableFuture<>();
     private final int sentinels;
     private final long highestEpochSeen;

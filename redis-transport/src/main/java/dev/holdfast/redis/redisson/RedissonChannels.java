@@ -1,6 +1,7 @@
 package dev.holdfast.redis.redisson;
 
 import dev.holdfast.lock.internal.Backoff;
+import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.ServerErrors;
 import dev.holdfast.redis.connection.ConnectAttempt;
@@ -34,7 +35,7 @@ final class RedissonChannels implements Channels {
     private final ReconnectingConnection<RedisPubSubConnection> reconnecting;
 
     /** Guards the fields below. No thread blocks while it holds this lock. */
-    private final ReentrantLock lock = new ReentrantLock();
+    private final ReentrantLock lock = new Mutex();
 
     private final Map<String, ChannelSubscription> channels = new HashMap<>();
     private int failedConfirmations;
