@@ -4,7 +4,9 @@ import dev.holdfast.Holdfast;
 import dev.holdfast.counter.Codec;
 import dev.holdfast.counter.rate.RateLimit;
 import dev.holdfast.lock.Lease;
+import dev.holdfast.lock.LockLease;
 import dev.holdfast.redis.redisson.RedissonTransport;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import org.redisson.Redisson;
@@ -105,15 +108,23 @@ final class ReactiveService {
     private static String blockInContinuation(Holdfast holdfast) throws InterruptedException {
         Holdfast inline =
                 Holdfast.builder(holdfast.transport()).callbacks(Runnable::run).connect();
-        Lease first = holdfast.lock("next").acquire();
-        CompletionStage<String> outcome = inline.lock("next")
-                .acquireAsync()
-                .thenRun(() -> LockSupport.parkNanos(1))
-                .handle((nothing, failure) -> failure == null
-                        ? "returned"
-                        : failure.getCause().getClass().getSimpleName());
-        first.close();
-        return outcome.toCompletableFuture().join();
+        AtomicBoolean onEventLoop = new AtomicBoolean();
+        // Now and then another thread delivers the grant, and that one may block.
+        while (true) {
+            Lease first = holdfast.lock("next").acquire();
+            CompletionStage<LockLease> second = inline.lock("next").acquireAsync();
+            CompletionStage<String> outcome = second.thenRun(() -> {
+                        onEventLoop.set(Thread.currentThread() instanceof FastThreadLocalThread);
+                        LockSupport.parkNanos(1);
+                    })
+                    .handle((nothing, failure) -> failure == null
+                            ? "returned"
+                            : failure.getCause().getClass().getSimpleName());
+            first.close();
+            String result = outcome.toCompletableFuture().join();
+            if (onEventLoop.get()) return result;
+            second.toCompletableFuture().join().close();
+        }
     }
 
     private static String outcome(Callable<?> call) {
