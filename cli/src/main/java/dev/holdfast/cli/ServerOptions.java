@@ -2,6 +2,7 @@ package dev.holdfast.cli;
 
 import dev.holdfast.cli.tls.TlsAdvice;
 import dev.holdfast.cli.tls.TlsSettings;
+import dev.holdfast.lock.HoldfastException;
 import dev.holdfast.redis.NamespacedTransport;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.connection.ServerUri;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -147,15 +149,31 @@ public final class ServerOptions {
     JedisConnector connector() {
         ServerUri uri = uri();
         try {
-            if (settings == null) settings = settings(uri, System.getenv());
+            if (settings == null) settings = accepted(uri, System.getenv(), System.getProperties());
             return new JedisConnector(uri, settings, CONNECT_TIMEOUT, uri.timeout());
         } catch (IllegalArgumentException e) {
             throw Failure.usage(String.valueOf(e.getMessage()));
         }
     }
 
+    /** The JVM's key store may be meant for another service. A Redis that needs no certificate still rejects a foreign one. */
+    JedisClientConfig accepted(ServerUri uri, Map<String, String> environment, Properties jvm) {
+        JedisClientConfig first = settings(uri, environment, jvm);
+        if (tls == null || tls.certificate() != null || !tls.hasCertificate(jvm)) return first;
+        try {
+            new JedisConnector(uri, first, CONNECT_TIMEOUT, uri.timeout())
+                    .open()
+                    .close();
+            return first;
+        } catch (HoldfastException e) {
+            return TlsAdvice.isCutOff(String.valueOf(e.getMessage()))
+                    ? settings(uri, environment, new Properties())
+                    : first;
+        }
+    }
+
     /** The variables apply only to a TLS address, and HOLDFAST_KEY only beside a certificate. */
-    JedisClientConfig settings(ServerUri uri, Map<String, String> environment) {
+    private JedisClientConfig settings(ServerUri uri, Map<String, String> environment, Properties jvm) {
         DefaultJedisClientConfig.Builder config =
                 DefaultJedisClientConfig.builder().clientName("holdfast-cli");
         if (!uri.tls()) {
@@ -170,8 +188,7 @@ public final class ServerOptions {
                 path(level -> level.key, environment.get("HOLDFAST_KEY")));
         if (tls.certificate() == null && path(level -> level.key, null) != null)
             throw Failure.usage("--key needs --cert");
-        return config.sslOptions(tls.load(uri.verification(), System.getProperties()))
-                .build();
+        return config.sslOptions(tls.load(uri.verification(), jvm)).build();
     }
 
     /** What to do about a failure of this command's connection, if that may lie in TLS. */

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.holdfast.cli.tls.TlsSettings;
 import dev.holdfast.lock.HoldfastException;
 import dev.holdfast.redis.connection.ServerUri;
 import dev.holdfast.redis.jedis.JedisTransport;
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.JedisClientConfig;
 
 @Tag("long")
@@ -65,12 +63,16 @@ class MutualTlsTest {
         return authority.key(alias).toString();
     }
 
+    private static JedisClientConfig settings(String uri, Map<String, String> environment) {
+        return new ServerOptions().accepted(ServerUri.parse(uri), environment, new Properties());
+    }
+
     private static void connect(String uri, JedisClientConfig config) {
         JedisTransport.connect(uri, config).close();
     }
 
     private static void connect(Map<String, String> environment) {
-        connect(uri(), new ServerOptions().settings(ServerUri.parse(uri()), environment));
+        connect(uri(), settings(uri(), environment));
     }
 
     private static void connectWithKey(String text) throws IOException {
@@ -120,11 +122,11 @@ class MutualTlsTest {
         Map<String, String> files =
                 Map.of("HOLDFAST_CACERT", pem("ca"), "HOLDFAST_CERT", pem("client"), "HOLDFAST_KEY", key("client"));
         String byAddress = "rediss://127.0.0.1:" + port;
-        assertThatThrownBy(() -> connect(byAddress, new ServerOptions().settings(ServerUri.parse(byAddress), files)))
+        assertThatThrownBy(() -> connect(byAddress, settings(byAddress, files)))
                 .isInstanceOf(HoldfastException.class)
                 .hasMessageContaining("127.0.0.1 found");
         String lenient = byAddress + "?verifyPeer=ca";
-        connect(lenient, new ServerOptions().settings(ServerUri.parse(lenient), files));
+        connect(lenient, settings(lenient, files));
     }
 
     @Test
@@ -171,30 +173,33 @@ class MutualTlsTest {
                 .isEqualTo(ExitCode.USAGE);
         assertThat(Output.of("ls", "--redis", uri(), "--key", key("client")).exitCode())
                 .isEqualTo(ExitCode.USAGE);
-        connect(
-                server.uri(),
-                new ServerOptions().settings(ServerUri.parse(server.uri()), Map.of("HOLDFAST_CERT", "missing")));
+        connect(server.uri(), settings(server.uri(), Map.of("HOLDFAST_CERT", "missing")));
         server.config("tls-auth-clients", "no");
         connect(Map.of("HOLDFAST_CACERT", pem("ca"), "HOLDFAST_KEY", "a script's own variable"));
     }
 
     @Test
     void theKeyStoreOfTheJvmIsPresentedAndAnUnusableOneIsLeftOut() {
-        connectWithKeyStore(authority.password());
-        assertThatThrownBy(() -> connectWithKeyStore("wrong")).isInstanceOf(HoldfastException.class);
+        connectWithKeyStore(authority.store(), authority.password());
+        assertThatThrownBy(() -> connectWithKeyStore(authority.store(), "wrong"))
+                .isInstanceOf(HoldfastException.class);
         server.config("tls-auth-clients", "no");
-        connectWithKeyStore("wrong");
+        connectWithKeyStore(authority.store(), "wrong");
     }
 
-    private static void connectWithKeyStore(String password) {
+    @Test
+    void aKeyStoreForAnotherServiceIsLeftOutWhereCertificatesAreOptional(@TempDir Path other) {
+        Authority foreign = new Authority(other);
+        assertThatThrownBy(() -> connectWithKeyStore(foreign.store(), foreign.password()))
+                .isInstanceOf(HoldfastException.class);
+        server.config("tls-auth-clients", "optional");
+        connectWithKeyStore(foreign.store(), foreign.password());
+    }
+
+    private static void connectWithKeyStore(Path store, String password) {
         Properties jvm = new Properties();
-        jvm.setProperty("javax.net.ssl.keyStore", authority.store().toString());
+        jvm.setProperty("javax.net.ssl.keyStore", store.toString());
         jvm.setProperty("javax.net.ssl.keyStorePassword", password);
-        TlsSettings settings = new TlsSettings(authority.certificates("ca"), null, null);
-        connect(
-                uri(),
-                DefaultJedisClientConfig.builder()
-                        .sslOptions(settings.load(ServerUri.Verification.FULL, jvm))
-                        .build());
+        connect(uri(), new ServerOptions().accepted(ServerUri.parse(uri()), Map.of("HOLDFAST_CACERT", pem("ca")), jvm));
     }
 }

@@ -19,13 +19,18 @@ public final class TlsAdvice {
         if (!failure.startsWith("cannot connect")) return Optional.empty();
         if (UNTRUSTED.matcher(failure).find())
             return Optional.of("The server's certificate is not trusted: pass its CA with --cacert FILE.");
-        if (!CUT_OFF.matcher(failure).find()) return Optional.empty();
+        if (!isCutOff(failure)) return Optional.empty();
         return Optional.of(
                 hasCertificate
                         ? "The server probably rejects the client certificate: it must be valid, and signed by a CA in"
                                 + " the server's tls-ca-cert-file."
                         : "The server probably requires a client certificate (mutual TLS): pass --cert FILE and"
                                 + " --key FILE.");
+    }
+
+    /** {@return whether the server has closed the connection, as it does after a certificate that it rejects} */
+    public static boolean isCutOff(String failure) {
+        return CUT_OFF.matcher(failure).find();
     }
 
     /** {@return the failure without the transport's advice to use a TLS address} */
