@@ -1,13 +1,16 @@
 package dev.holdfast.redis.cluster;
 
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Backoff;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.connection.Activity;
 import dev.holdfast.redis.connection.Address;
 import dev.holdfast.redis.connection.PeriodicTask;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -37,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class TopologyRefresher {
 
+    private static final System.Logger LOG = AsyncLog.of("dev.holdfast.redis");
+
     private static final long INTERVAL = Duration.ofSeconds(5).toNanos();
     private static final Backoff PAUSES = new Backoff(Duration.ofMillis(25), Duration.ofMillis(200));
     private static final long QUIET_PERIOD = Duration.ofSeconds(2).toNanos();
@@ -60,7 +65,7 @@ final class TopologyRefresher {
     /** Whether a query was requested since the last one was sent, whose replies may be older than the reason. */
     private volatile boolean requested;
 
-    private final ReentrantLock reporting = new ReentrantLock();
+    private final ReentrantLock reporting = new Mutex();
     private final AtomicInteger queriesInRow = new AtomicInteger();
     private final CompletableFuture<Void> first = new CompletableFuture<>();
     private volatile long lastQueryNanos;
@@ -242,6 +247,11 @@ final class TopologyRefresher {
             if (closed) return;
             List<NodeView> received = List.copyOf(views.isEmpty() ? fallbackViews : views);
             if (!received.isEmpty()) {
+                if (views.isEmpty())
+                    LOG.log(
+                            Level.WARNING,
+                            "No known cluster node replies: following the cluster at the seeds {0}.",
+                            fallbackSeeds);
                 Topology topology = Topology.of(received);
                 latest = replaces = topology;
                 unansweredSince = null;
