@@ -165,7 +165,7 @@ final class NameTemplate {
     }
 
     /**
-     * The text of one element of a part's value. It may be empty: one blank entry must not fail a whole batch.
+     * The text of one element of a part's value. It may be empty, so that a blank entry behind a prefix does not fail a batch.
      *
      * @throws IllegalArgumentException if the element cannot be part of a name
      */
