@@ -25,6 +25,7 @@ public final class HoldfastBlockHoundIntegration implements BlockHoundIntegratio
             // The library's mutexes.
             new Allowed("dev.holdfast.lock.internal.Mutex", "lock"),
             new Allowed("dev.holdfast.lock.engine.LocalResource", "lockMutex"),
+            new Allowed("dev.holdfast.lock.engine.LockClient", "spin"),
             // The mutexes inside its thread pools.
             new Allowed("dev.holdfast.lock.internal.CallbackPool", "execute"),
             new Allowed("dev.holdfast.lock.internal.CallbackPool", "enqueue"),
