@@ -247,7 +247,7 @@ final class TopologyRefresher {
             if (closed) return;
             List<NodeView> received = List.copyOf(views.isEmpty() ? fallbackViews : views);
             if (!received.isEmpty()) {
-                if (views.isEmpty())
+                if (views.isEmpty() && unansweredSince != null)
                     LOG.log(
                             Level.WARNING,
                             "No known cluster node replies: following the cluster at the seeds {0}.",

@@ -2,6 +2,7 @@ package dev.holdfast.redis.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.redis.cluster.FakeCluster.FakeNode;
 import dev.holdfast.redis.testing.FakeNetwork.Link;
 import java.time.Duration;
@@ -37,10 +38,15 @@ class FallbackSeedsTest {
     }
 
     @Test
-    void theSeedIsFollowedWhenAllKnownNodesRefuse() {
-        fail(primaries, Link::refuse);
-        callFor(3);
-        assertServedBy(cluster.seed);
+    void theSeedIsFollowedWithAWarningWhenAllKnownNodesRefuse() {
+        try (Logs logs = Logs.of("dev.holdfast.redis")) {
+            fail(primaries, Link::refuse);
+            callFor(3);
+            assertServedBy(cluster.seed);
+            assertThat(logs.warnings())
+                    .filteredOn(line -> line.contains("following the cluster at the seeds"))
+                    .hasSize(1);
+        }
     }
 
     @Test
