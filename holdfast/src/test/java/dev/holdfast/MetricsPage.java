@@ -34,6 +34,14 @@ final class MetricsPage {
             `io.micrometer:micrometer-core` and a registry, and register the meters you need:
 
             ```java
+            import dev.holdfast.Holdfast;
+            import dev.holdfast.counter.micrometer.CounterMeters;
+            import dev.holdfast.lock.election.LeaderElection;
+            import dev.holdfast.lock.micrometer.LockMeters;
+            import dev.holdfast.lock.micrometer.LockObservations;
+            import dev.holdfast.lock.redis.RedisFenceGate;
+            import dev.holdfast.redis.micrometer.MeteredTransport;
+
             LockMeters meters = LockMeters.on(registry);
             Holdfast holdfast = Holdfast.builder("redis://localhost")
                     .listener(meters) // locks, semaphores, read/write locks

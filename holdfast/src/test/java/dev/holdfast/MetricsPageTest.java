@@ -48,7 +48,8 @@ class MetricsPageTest {
     @Test
     void thePagesExampleCompiles() throws IOException {
         String page = MetricsPage.text();
-        String shown = page.substring(page.indexOf("```java") + 7, page.indexOf("```\n\n"));
+        String shown = page.substring(page.indexOf("```java") + 7, page.indexOf("```\n\n"))
+                .replaceAll("(?m)^import .*", "");
         String compiled = Files.readString(Path.of("src/test/java/dev/holdfast/MetricsPageTest.java"));
         assertThat(compiled.replaceAll("\\s+", "")).contains(shown.replaceAll("\\s+", ""));
     }

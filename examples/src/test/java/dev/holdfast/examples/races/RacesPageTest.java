@@ -25,6 +25,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,24 +46,12 @@ final class RacesPageTest {
 
     private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
+    private static final Pattern IMPORT = Pattern.compile("(?m)^import .*");
+
     /** What stands around the pieces of code in a reader's mind: each is a block of its own. */
     private static final String PROGRAM = """
-            import dev.holdfast.*;
-            import dev.holdfast.counter.*;
-            import dev.holdfast.counter.id.*;
-            import dev.holdfast.counter.idempotency.*;
-            import dev.holdfast.counter.rate.*;
-            import dev.holdfast.counter.region.*;
-            import dev.holdfast.counter.sequence.*;
-            import dev.holdfast.counter.version.*;
-            import dev.holdfast.counter.window.*;
-            import dev.holdfast.lock.*;
-            import dev.holdfast.lock.election.*;
-            import dev.holdfast.lock.fence.*;
-            import dev.holdfast.lock.schedule.*;
-            import dev.holdfast.lock.serial.*;
-            import dev.holdfast.redis.resilience4j.*;
-            import dev.holdfast.saga.*;
+            import dev.holdfast.Holdfast;
+            import dev.holdfast.counter.Counters;
             import java.sql.Connection;
             import java.time.Duration;
             import java.util.*;
@@ -162,7 +151,7 @@ final class RacesPageTest {
         List<String> pieces =
                 JAVA.matcher(pages).results().map(block -> block.group(1)).toList();
         assertThat(pieces).hasSizeGreaterThan(15);
-        return String.join("\n", pieces).replaceAll("(?m)^import .*", "");
+        return String.join("\n", pieces);
     }
 
     @Test
@@ -224,7 +213,11 @@ final class RacesPageTest {
                 new SimpleJavaFileObject(URI.create("string:///Page.java"), JavaFileObject.Kind.SOURCE) {
                     @Override
                     public CharSequence getCharContent(boolean ignoreEncodingErrors) {
-                        return PROGRAM.formatted(piece);
+                        return IMPORT.matcher(piece)
+                                        .results()
+                                        .map(MatchResult::group)
+                                        .collect(Collectors.joining())
+                                + PROGRAM.formatted(IMPORT.matcher(piece).replaceAll(""));
                     }
                 };
         List<String> options =

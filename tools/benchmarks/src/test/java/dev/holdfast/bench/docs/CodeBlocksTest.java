@@ -26,7 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Every block of Java in the manual compiles. Here, as this module has the libraries that the pages speak of.
  *
  * <p>A block that declares a type is a file, whose package is its own or that of the page. Any other is the body of a
- * method, with {@link #SURROUNDINGS} around it: add there what a reader of your page has in mind.
+ * method, with {@link #SURROUNDINGS} around it: add there what a reader of your page has in mind. It imports all its
+ * types but {@code Holdfast} and those of the JDK.
  */
 final class CodeBlocksTest {
 
@@ -44,34 +45,10 @@ final class CodeBlocksTest {
     private static final Pattern TYPE = Pattern.compile(
             "^(?:(?:public|final|abstract|sealed) )*(?:class|@?interface|record|enum) (\\w+)", Pattern.MULTILINE);
 
+    private static final Pattern IMPORTS = Pattern.compile("(?:import .*\n)*+");
+
     private static final String SURROUNDINGS = """
-            import dev.holdfast.*;
-            import dev.holdfast.counter.*;
-            import dev.holdfast.counter.id.*;
-            import dev.holdfast.counter.idempotency.*;
-            import dev.holdfast.counter.micrometer.*;
-            import dev.holdfast.counter.rate.*;
-            import dev.holdfast.counter.region.*;
-            import dev.holdfast.counter.sequence.*;
-            import dev.holdfast.counter.version.*;
-            import dev.holdfast.counter.window.*;
-            import dev.holdfast.lock.*;
-            import dev.holdfast.lock.election.*;
-            import dev.holdfast.lock.fence.*;
-            import dev.holdfast.lock.inspect.*;
-            import dev.holdfast.lock.meeting.*;
-            import dev.holdfast.lock.memory.*;
-            import dev.holdfast.lock.micrometer.*;
-            import dev.holdfast.lock.redis.*;
-            import dev.holdfast.lock.schedule.*;
-            import dev.holdfast.lock.serial.*;
-            import dev.holdfast.redis.*;
-            import dev.holdfast.redis.jedis.*;
-            import dev.holdfast.redis.lettuce.*;
-            import dev.holdfast.redis.redisson.*;
-            import dev.holdfast.redis.micrometer.*;
-            import dev.holdfast.saga.*;
-            import io.lettuce.core.RedisClient;
+            import dev.holdfast.Holdfast;
             import io.micrometer.core.instrument.MeterRegistry;
             import io.micrometer.observation.ObservationRegistry;
             import java.sql.Connection;
@@ -80,16 +57,10 @@ final class CodeBlocksTest {
             import java.util.*;
             import java.util.concurrent.*;
             import java.util.concurrent.locks.Lock;
-            import org.redisson.Redisson;
             import org.redisson.api.RedissonClient;
-            import org.redisson.config.Config;
-            import org.springframework.integration.support.locks.LockRegistry;
-            import redis.clients.jedis.DefaultJedisClientConfig;
-            import redis.clients.jedis.JedisClientConfig;
             abstract class %s {
                 Holdfast holdfast, america;
-                DistributedLock lock;
-                RedisTransport connection;
+                dev.holdfast.lock.DistributedLock lock;
                 MeterRegistry registry;
                 ObservationRegistry observations;
                 Executor executor;
@@ -145,6 +116,8 @@ final class CodeBlocksTest {
         Path page = Path.of("page.md");
         assertThat(errors(List.of(source(page, 0, "holdfast.lock(42).acquire();"))))
                 .hasSize(1);
+        assertThat(errors(List.of(source(page, 2, "LockLease lease = lock.acquire();"))))
+                .hasSize(1);
         assertThat(errors(List.of(source(page, 1, "class Mine extends Missing {}"))))
                 .hasSize(1);
     }
@@ -168,7 +141,7 @@ final class CodeBlocksTest {
         boolean isFile = type.find();
         String file = isFile ? type.group(1) : "Block" + number;
         String inPackage = code.startsWith("package ") ? "" : "package " + name + ";\n";
-        String text = inPackage + (isFile ? code : SURROUNDINGS.formatted(file, code));
+        String text = inPackage + (isFile ? code : surrounded(file, code));
         return new SimpleJavaFileObject(
                 URI.create("string:///" + name + "/" + file + ".java"), JavaFileObject.Kind.SOURCE) {
             @Override
@@ -176,6 +149,11 @@ final class CodeBlocksTest {
                 return text;
             }
         };
+    }
+
+    private static String surrounded(String file, String code) {
+        String body = IMPORTS.matcher(code).replaceFirst("");
+        return code.substring(0, code.length() - body.length()) + SURROUNDINGS.formatted(file, body);
     }
 
     private List<String> errors(List<JavaFileObject> sources) {

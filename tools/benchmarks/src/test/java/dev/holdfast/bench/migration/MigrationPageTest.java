@@ -115,7 +115,7 @@ final class MigrationPageTest {
 
     @Test
     void thePageShowsHowToHoldBothLocksAsItIsTested() throws IOException {
-        String block = Files.readString(PAGE).split("```(java)?")[1];
+        String block = Files.readString(PAGE).split("```(java)?")[1].replaceAll("(?m)^import .*", "");
         Path test = SOURCES.resolve(RollingUpgradeTest.class.getName().replace('.', '/') + ".java");
         assertThat(inOneLine(Files.readString(test))).contains(inOneLine(block));
     }
