@@ -174,7 +174,8 @@ public abstract class LeaseFaultContract extends Contract {
         assertThat(leases).allMatch(LockLease::isHeld);
         double each = (peer.wire().count(Verb.RENEW) - before) / 1000.0;
         double passed = (double) since(began).toNanos() / options.duration().toNanos();
-        assertThat(each / passed).as("renewals of one in a lease").isBetween(2.0, 4.8);
+        // A renewal is repeated if a real server takes a tenth of the lease to reply.
+        assertThat(each / passed).as("renewals of one in a lease").isBetween(2.0, isVirtual() ? 4.8 : 11);
         leases.forEach(LockLease::releaseAsync);
     }
 

@@ -216,7 +216,8 @@ public abstract class LockWaitContract extends Contract {
     @Test
     @DisplayName("a waiter that gives up does not affect the turn of the others")
     void waitersThatGiveUpDelayNobody() {
-        LockLease lease = peer().take(name, renewed());
+        // The holder's lease must survive a stall of the machine.
+        LockLease lease = peer().take(name, renewed().withDuration(leases(30)));
         List<Peer> peers = List.of(peer(), peer());
         List<CompletionStage<Optional<LockLease>>> hasty = new ArrayList<>();
         for (int i = 0; i < 10; i++)

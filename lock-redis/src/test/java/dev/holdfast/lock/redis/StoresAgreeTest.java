@@ -70,7 +70,7 @@ class StoresAgreeTest {
         VirtualTime time = new VirtualTime();
         try (LeaseStore memory = new InMemoryLeaseStore(time);
                 LeaseStore redis = RedisLeaseStore.owning(
-                        ClientLibrary.chosen().connect(RedisServer.shared().uri()))) {
+                        ClientLibrary.chosen().connect(RedisServer.shared().uri(), Duration.ofSeconds(30)))) {
             StoreRecorder expected = new StoreRecorder(memory, owners, () -> time.advance(Duration.ofMillis(3)));
             StoreRecorder actual = new StoreRecorder(redis, owners, StoresAgreeTest::threeMillisPass);
             for (int i = 0; i < sequences.size(); i += BATCH) {
