@@ -51,7 +51,11 @@ final class LockedNames implements Guard.Names {
                 ? collection
                 : Arrays.asList(ObjectUtils.toObjectArray(value));
         List<String> names = new ArrayList<>();
-        for (Object element : elements) names.add(prefix + template.elementText(part, element) + suffix);
+        for (Object element : elements) {
+            String name = prefix + template.elementText(part, element) + suffix;
+            // No lock has a blank name, and one blank entry must not fail a batch.
+            names.add(name.isBlank() ? "[" + name + "]" : name);
+        }
         return names;
     }
 

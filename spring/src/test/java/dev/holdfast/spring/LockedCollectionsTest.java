@@ -46,6 +46,11 @@ class LockedCollectionsTest {
             return work.get();
         }
 
+        @Locked(all = "#{#names}")
+        public <T> T withoutPrefix(List<String> names, Supplier<T> work) {
+            return work.get();
+        }
+
         @Locked(all = {"#{#shop}:order:#{#orders.![id]}:state", "shop:#{#shop}"})
         public <T> T projected(String shop, List<Order> orders, Supplier<T> work) {
             return work.get();
@@ -182,6 +187,12 @@ class LockedCollectionsTest {
     @Test
     void anEmptyElementIsLockedLikeAnyOther() {
         assertThat(orders.each(List.of("", "1"), taken("order:", "order:1"))).hasSize(2);
+    }
+
+    @Test
+    void aBlankElementWithoutAPrefixIsLockedInBrackets() {
+        assertThat(orders.withoutPrefix(List.of("", " ", "1"), taken("[]", "[ ]", "1", "[1]")))
+                .containsExactly("[]", "[ ]", "1");
     }
 
     @Test
