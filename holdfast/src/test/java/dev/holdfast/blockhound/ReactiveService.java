@@ -52,6 +52,8 @@ final class ReactiveService {
             throw error;
         }));
         Holdfast holdfast = connect(args[0], args[1]);
+        // Otherwise the first latch blocks its caller until the subscription is confirmed.
+        holdfast.meetings();
 
         System.out.println("succeeded " + callConcurrently(holdfast));
         System.out.println("reported " + REPORTED);
