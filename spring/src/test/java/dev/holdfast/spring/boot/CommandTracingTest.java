@@ -19,11 +19,14 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.data.redis.autoconfigure.DataRedisAutoConfiguration;
 import org.springframework.boot.data.redis.autoconfigure.observation.LettuceObservationAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.data.redis.core.StringRedisTemplate;
 
 /** Which commands Spring Boot's observation of Lettuce sees. */
@@ -72,6 +75,35 @@ final class CommandTracingTest {
                             assertThat(names(tracer)).containsExactlyInAnyOrder("acquire order", "hold order"));
                     context.getBean(StringRedisTemplate.class).opsForValue().increment("views");
                     await().untilAsserted(() -> assertThat(names(tracer)).contains("incr"));
+                });
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    static class TracerWithLocks {
+
+        static final SimpleTracer TRACER = new SimpleTracer();
+
+        @Bean
+        Tracer tracer(Holdfast holdfast) {
+            return TRACER;
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Holdfast.class, Tracer.class})
+    void aTracerMayDependOnHoldfast(Class<?> createdFirst) {
+        SimpleTracer tracer = TracerWithLocks.TRACER;
+        tracer.getSpans().clear();
+        observedBy(new DefaultTracingObservationHandler(tracer))
+                .withUserConfiguration(TracerWithLocks.class)
+                .withInitializer(context ->
+                        context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+                .run(context -> {
+                    assertThat(context.getBean(createdFirst)).isNotNull();
+                    assertThat(context.getBean(Tracer.class)).isSameAs(tracer);
+                    useHoldfast(context);
+                    await().untilAsserted(() ->
+                            assertThat(names(tracer)).containsExactlyInAnyOrder("acquire order", "hold order"));
                 });
     }
 
