@@ -465,6 +465,38 @@ class StoppedClockTest {
         locks = client(store).build();
     }
 
+    // ---- names on several shards
+
+    @Test
+    void aTryForSeveralNamesStartsAgainIfALeaseHasExpiredInThePause() {
+        Call call = tryAllAndPauseAtTheSecondName();
+        until(PAUSE + 100);
+        call.wasGrantedAt(PAUSE);
+        assertThat(call.lease().isHeld()).isTrue();
+    }
+
+    @Test
+    void aTryThatStartsAgainDoesNotWaitForARivalAndKeepsNothing() {
+        Call call = tryAllAndPauseAtTheSecondName();
+        until(2500);
+        Lease rivals = block(Wanted.LOCK);
+        until(10_000);
+        call.wasRefusedAt(PAUSE);
+        assertThat(rivals.isHeld()).isTrue();
+        assertThat(EngineAccess.names(locks)).isZero();
+    }
+
+    private Call tryAllAndPauseAtTheSecondName() {
+        // As on a cluster, where names in several slots are taken one after the other.
+        store.failures.add(new UnsupportedOperationException());
+        LeaseOptions manual =
+                LeaseOptions.defaults().withDuration(ofSeconds(2)).withRenewal(LeaseOptions.Renewal.MANUAL);
+        Call call = new Call(locks.all(NAME, "second").withOptions(manual).tryAcquireAsync());
+        until(2 * PausingStore.LATENCY.toMillis() + 1);
+        store.promoteUnnoticed();
+        return call;
+    }
+
     // ---- giving up
 
     @ParameterizedTest
