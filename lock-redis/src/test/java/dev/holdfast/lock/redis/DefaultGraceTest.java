@@ -13,6 +13,7 @@ import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.engine.LockClient;
 import dev.holdfast.lock.engine.Servers;
+import dev.holdfast.lock.internal.EngineLease;
 import dev.holdfast.lock.internal.GracePolicy;
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.testing.Logs;
@@ -277,18 +278,32 @@ class DefaultGraceTest extends MovingAddressFixture {
 
     @Test
     void aJobThatStartsLateDoesNotKeepOutItsNextRun() throws Exception {
+        Duration hold = Duration.ofMinutes(1);
+        jobAfterThePause(hold).release();
+        assertThat(ttl("job")).isBetween(Duration.ofMillis(1), hold.minus(PAUSE));
+    }
+
+    @Test
+    void thePauseDoesNotShortenAHoldThatTheJobSetsLater() throws Exception {
+        Duration hold = Duration.ofMinutes(1);
+        EngineLease job = (EngineLease) jobAfterThePause(hold);
+        long began = System.nanoTime();
+        job.releaseAfter(hold);
+        Duration ttl = ttl("job");
+        assertThat(ttl.plusNanos(System.nanoTime() - began)).isGreaterThan(hold.minus(PAUSE.dividedBy(2)));
+    }
+
+    private LockLease jobAfterThePause(Duration hold) throws Exception {
         promoteCopy(first, second);
         Locks locks = defaultClient(connect());
         moveTo(second);
         tickUntil(() -> Servers.waits(locks));
-        Duration hold = Duration.ofMinutes(1);
         CompletableFuture<Optional<LockLease>> job = locks.lock(
                         "job", LeaseOptions.defaults().withMinimumHold(hold))
                 .tryAcquireAsync()
                 .toCompletableFuture();
         skip(PAUSE);
-        job.get().orElseThrow().release();
-        assertThat(ttl("job")).isBetween(Duration.ofMillis(1), hold.minus(PAUSE));
+        return job.get().orElseThrow();
     }
 
     @Test

@@ -77,7 +77,7 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
         if (prefix != null) warning.check(holdfast, name);
         AdaptedLock lock = new AdaptedLock(holdfast, name, prefix != null, options);
         return lock.acquireFor(configuration.getLockAtMostFor(), AdaptedLock::tryAcquire)
-                .map(lease -> new Held(configuration, lease));
+                .map(lease -> new Held(configuration, lease, false));
     }
 
     private static final class Held extends AbstractSimpleLock {
@@ -85,21 +85,27 @@ public final class HoldfastLockProvider implements ExtensibleLockProvider {
         private final Lease lease;
         private final long leastUntil;
 
-        Held(LockConfiguration configuration, Lease lease) {
+        /** An extension replaces the minimum hold of the lease's options. */
+        private final boolean isExtended;
+
+        Held(LockConfiguration configuration, Lease lease, boolean isExtended) {
             super(configuration);
             this.lease = lease;
+            this.isExtended = isExtended;
             leastUntil = System.nanoTime() + configuration.getLockAtLeastFor().toNanos();
         }
 
         @Override
         protected void doUnlock() {
-            ((EngineLease) lease).releaseAfter(Duration.ofNanos(Math.max(0, leastUntil - System.nanoTime())));
+            if (isExtended)
+                ((EngineLease) lease).releaseAfter(Duration.ofNanos(Math.max(0, leastUntil - System.nanoTime())));
+            else lease.release();
         }
 
         @Override
         protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
             return AdaptedLock.setTtl(lease, extended.getLockAtMostFor())
-                    ? Optional.of(new Held(extended, lease))
+                    ? Optional.of(new Held(extended, lease, true))
                     : Optional.empty();
         }
     }
