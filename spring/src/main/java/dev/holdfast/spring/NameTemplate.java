@@ -165,7 +165,7 @@ final class NameTemplate {
     }
 
     /**
-     * The text of one element of a part's value. It may be empty, so that a blank entry behind a prefix does not fail a batch.
+     * The text of one element of a part's value. It may be empty, so that a blank entry does not fail a batch.
      *
      * @throws IllegalArgumentException if the element cannot be part of a name
      */
