@@ -303,7 +303,7 @@
           <version>3.12.0</version>
           <configuration>
             <!-- Exported to modules of this project alone. -->
-            <excludePackageNames>*.internal</excludePackageNames>
+            <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
             <!-- javadoc:aggregate cannot mix named modules with those that have no module-info.java. -->
             <skippedModules>holdfast-(spring-boot-starter|kotlin|cli|.*-example)</skippedModules>
             <quiet>true</quiet>

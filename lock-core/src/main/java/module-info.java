@@ -35,4 +35,9 @@ module dev.holdfast.lock {
             dev.holdfast.redis,
             dev.holdfast.spring,
             dev.holdfast.testing;
+
+    // The Redis store implements the grace period, and the Spring adapters warn of locks that it does not cover.
+    exports dev.holdfast.lock.internal.grace to
+            dev.holdfast.lock.redis,
+            dev.holdfast.spring;
 }

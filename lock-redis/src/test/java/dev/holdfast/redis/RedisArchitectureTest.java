@@ -107,6 +107,7 @@ class RedisArchitectureTest {
                     "dev.holdfast.lock.meeting",
                     "dev.holdfast.lock.spi",
                     "dev.holdfast.lock.internal",
+                    "dev.holdfast.lock.internal.grace",
                     "dev.holdfast.lock.redis",
                     "dev.holdfast.redis",
                     "dev.holdfast.redis.internal",

@@ -2,7 +2,7 @@ package dev.holdfast.lock.engine;
 
 import dev.holdfast.lock.internal.AskedAt;
 import dev.holdfast.lock.internal.Futures;
-import dev.holdfast.lock.internal.ReclaimingStore;
+import dev.holdfast.lock.internal.grace.ReclaimingStore;
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.spi.Reply;

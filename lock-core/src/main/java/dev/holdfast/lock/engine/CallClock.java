@@ -1,6 +1,6 @@
 package dev.holdfast.lock.engine;
 
-import dev.holdfast.lock.internal.GraceWait;
+import dev.holdfast.lock.internal.grace.GraceWait;
 
 /**
  * The clock by which one call times out. It stands still during the pause after a promotion, so that the pause fails no call.

@@ -2,10 +2,10 @@ package dev.holdfast.lock.engine;
 
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Durations;
-import dev.holdfast.lock.internal.GracePolicy;
 import dev.holdfast.lock.internal.Mutex;
-import dev.holdfast.lock.internal.ReclaimingStore.Outcome;
 import dev.holdfast.lock.internal.TimerQueue;
+import dev.holdfast.lock.internal.grace.GracePolicy;
+import dev.holdfast.lock.internal.grace.ReclaimingStore.Outcome;
 import dev.holdfast.lock.spi.TimeSource;
 import java.lang.System.Logger.Level;
 import java.util.EnumMap;

@@ -59,7 +59,13 @@ class LockCoreArchitectureTest {
 
     @ArchTest
     static final ArchRule packagesHaveNoCycles = Packages.withoutCycles(
-            ROOT, ROOT + ".engine", ROOT + ".inspect", ROOT + ".internal", ROOT + ".introspect", ROOT + ".spi");
+            ROOT,
+            ROOT + ".engine",
+            ROOT + ".inspect",
+            ROOT + ".internal",
+            ROOT + ".internal.grace",
+            ROOT + ".introspect",
+            ROOT + ".spi");
 
     @ArchTest
     static final ArchRule onlyTheApiKnowsTheEngine = noClasses()

@@ -1,13 +1,13 @@
 package dev.holdfast.lock.engine;
 
 import dev.holdfast.lock.Subject;
-import dev.holdfast.lock.internal.GracePolicy;
-import dev.holdfast.lock.internal.KnownServers;
-import dev.holdfast.lock.internal.KnownServers.History;
-import dev.holdfast.lock.internal.KnownServers.Identity;
-import dev.holdfast.lock.internal.KnownServers.Server;
-import dev.holdfast.lock.internal.ReclaimingStore;
-import dev.holdfast.lock.internal.Shard;
+import dev.holdfast.lock.internal.grace.GracePolicy;
+import dev.holdfast.lock.internal.grace.KnownServers;
+import dev.holdfast.lock.internal.grace.KnownServers.History;
+import dev.holdfast.lock.internal.grace.KnownServers.Identity;
+import dev.holdfast.lock.internal.grace.KnownServers.Server;
+import dev.holdfast.lock.internal.grace.ReclaimingStore;
+import dev.holdfast.lock.internal.grace.Shard;
 import dev.holdfast.lock.spi.GrantListener;
 import dev.holdfast.lock.spi.LeaseInspector;
 import dev.holdfast.lock.spi.LeaseStore;

@@ -2,8 +2,8 @@ package dev.holdfast.lock.engine;
 
 import dev.holdfast.lock.EngineAccess;
 import dev.holdfast.lock.Locks;
-import dev.holdfast.lock.internal.KnownServers;
-import dev.holdfast.lock.internal.ReclaimingStore;
+import dev.holdfast.lock.internal.grace.KnownServers;
+import dev.holdfast.lock.internal.grace.ReclaimingStore;
 
 /** Shows tests what a client with a grace period knows of its servers. */
 public final class Servers {

@@ -1,9 +1,9 @@
 package dev.holdfast.lock.simulation;
 
-import dev.holdfast.lock.internal.KnownServers.History;
-import dev.holdfast.lock.internal.KnownServers.Identity;
-import dev.holdfast.lock.internal.ReclaimingStore.Outcome;
-import dev.holdfast.lock.internal.ReclaimingStore.Reclaim;
+import dev.holdfast.lock.internal.grace.KnownServers.History;
+import dev.holdfast.lock.internal.grace.KnownServers.Identity;
+import dev.holdfast.lock.internal.grace.ReclaimingStore.Outcome;
+import dev.holdfast.lock.internal.grace.ReclaimingStore.Reclaim;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.spi.Reply;

@@ -1,8 +1,8 @@
 package dev.holdfast.lock.simulation;
 
 import dev.holdfast.lock.PermitLease;
-import dev.holdfast.lock.internal.KnownServers.History;
-import dev.holdfast.lock.internal.KnownServers.Identity;
+import dev.holdfast.lock.internal.grace.KnownServers.History;
+import dev.holdfast.lock.internal.grace.KnownServers.Identity;
 import dev.holdfast.lock.spi.OwnerId;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -17,7 +17,7 @@ import dev.holdfast.lock.election.LeaderElection;
 import dev.holdfast.lock.election.LeaderListener;
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
-import dev.holdfast.lock.internal.GraceWait;
+import dev.holdfast.lock.internal.grace.GraceWait;
 import dev.holdfast.lock.testing.ClientClock;
 import java.time.Duration;
 import java.util.List;

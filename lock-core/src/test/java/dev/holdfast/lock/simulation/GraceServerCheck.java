@@ -2,11 +2,11 @@ package dev.holdfast.lock.simulation;
 
 import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
-import dev.holdfast.lock.internal.GraceWait;
-import dev.holdfast.lock.internal.KnownServers;
-import dev.holdfast.lock.internal.KnownServers.Identity;
-import dev.holdfast.lock.internal.KnownServers.Server;
-import dev.holdfast.lock.internal.Shard;
+import dev.holdfast.lock.internal.grace.GraceWait;
+import dev.holdfast.lock.internal.grace.KnownServers;
+import dev.holdfast.lock.internal.grace.KnownServers.Identity;
+import dev.holdfast.lock.internal.grace.KnownServers.Server;
+import dev.holdfast.lock.internal.grace.Shard;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;

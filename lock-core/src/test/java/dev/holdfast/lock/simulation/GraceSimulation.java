@@ -1,7 +1,7 @@
 package dev.holdfast.lock.simulation;
 
-import dev.holdfast.lock.internal.GracePolicy;
-import dev.holdfast.lock.internal.KnownServers.History;
+import dev.holdfast.lock.internal.grace.GracePolicy;
+import dev.holdfast.lock.internal.grace.KnownServers.History;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.testing.VirtualTime;
 import java.time.Duration;

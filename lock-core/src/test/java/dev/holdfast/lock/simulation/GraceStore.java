@@ -1,8 +1,8 @@
 package dev.holdfast.lock.simulation;
 
 import dev.holdfast.lock.Subject;
-import dev.holdfast.lock.internal.KnownServers;
-import dev.holdfast.lock.internal.ReclaimingStore;
+import dev.holdfast.lock.internal.grace.KnownServers;
+import dev.holdfast.lock.internal.grace.ReclaimingStore;
 import dev.holdfast.lock.memory.InMemoryLeaseStore;
 import dev.holdfast.lock.simulation.GraceServerCheck.Treatment;
 import dev.holdfast.lock.spi.GrantListener;

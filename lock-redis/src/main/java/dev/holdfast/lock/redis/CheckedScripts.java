@@ -1,6 +1,6 @@
 package dev.holdfast.lock.redis;
 
-import dev.holdfast.lock.internal.GracePolicy;
+import dev.holdfast.lock.internal.grace.GracePolicy;
 import dev.holdfast.redis.Script;
 import java.util.Map;
 import java.util.Set;

@@ -2,8 +2,8 @@ package dev.holdfast.lock.redis;
 
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.Futures;
-import dev.holdfast.lock.internal.KnownServers;
-import dev.holdfast.lock.internal.KnownServers.Server;
+import dev.holdfast.lock.internal.grace.KnownServers;
+import dev.holdfast.lock.internal.grace.KnownServers.Server;
 import dev.holdfast.lock.redis.ServerReport.Writes;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.RedisTransport;
@@ -100,7 +100,7 @@ final class ServerProbes {
         });
     }
 
-    /** See {@link dev.holdfast.lock.internal.ReclaimingStore#probe}. */
+    /** See {@link dev.holdfast.lock.internal.grace.ReclaimingStore#probe}. */
     boolean probe(Stream<Subject> held) {
         if (!servers.policy().isDefault()) {
             probeAll();

@@ -1,8 +1,8 @@
 package dev.holdfast.lock.redis;
 
-import dev.holdfast.lock.internal.KnownServers.History;
-import dev.holdfast.lock.internal.KnownServers.Identity;
-import dev.holdfast.lock.internal.Shard;
+import dev.holdfast.lock.internal.grace.KnownServers.History;
+import dev.holdfast.lock.internal.grace.KnownServers.Identity;
+import dev.holdfast.lock.internal.grace.Shard;
 import dev.holdfast.redis.Slots;
 import java.time.Duration;
 import java.util.BitSet;

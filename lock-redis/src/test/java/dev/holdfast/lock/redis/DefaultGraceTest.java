@@ -14,7 +14,7 @@ import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.engine.LockClient;
 import dev.holdfast.lock.engine.Servers;
 import dev.holdfast.lock.internal.EngineLease;
-import dev.holdfast.lock.internal.GracePolicy;
+import dev.holdfast.lock.internal.grace.GracePolicy;
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.redis.Keys;

@@ -2,7 +2,7 @@ package dev.holdfast.spring.adapter;
 
 import dev.holdfast.Holdfast;
 import dev.holdfast.lock.internal.AsyncLog;
-import dev.holdfast.lock.internal.UnprotectedLock;
+import dev.holdfast.lock.internal.grace.UnprotectedLock;
 import java.lang.System.Logger.Level;
 import java.util.concurrent.atomic.AtomicBoolean;
 

@@ -1,4 +1,4 @@
-package dev.holdfast.lock.internal;
+package dev.holdfast.lock.internal.grace;
 
 /** A lock that no grace period covers. */
 public interface UnprotectedLock {

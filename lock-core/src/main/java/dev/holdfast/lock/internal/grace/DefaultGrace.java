@@ -1,4 +1,4 @@
-package dev.holdfast.lock.internal;
+package dev.holdfast.lock.internal.grace;
 
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.spi.TimeSource;

@@ -1,6 +1,8 @@
-package dev.holdfast.lock.internal;
+package dev.holdfast.lock.internal.grace;
 
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.internal.Durations;
+import dev.holdfast.lock.internal.Futures;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 

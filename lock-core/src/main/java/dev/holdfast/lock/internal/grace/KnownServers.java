@@ -1,6 +1,8 @@
-package dev.holdfast.lock.internal;
+package dev.holdfast.lock.internal.grace;
 
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.internal.AsyncLog;
+import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.spi.TimeSource;
 import java.lang.System.Logger.Level;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.holdfast.lock.internal;
+package dev.holdfast.lock.internal.grace;
 
 import java.time.Duration;
 
