@@ -80,7 +80,7 @@ final class GraceReport {
         int reclaimed = ended.getOrDefault(Outcome.RECLAIMED, 0) + replaced;
         int lost = ended.getOrDefault(Outcome.LOST, 0);
         String period = Durations.text(policy.period());
-        if (policy.isDefault() && reclaimed + lost == 0) {
+        if (!policy.warnsOfEveryChange() && reclaimed + lost == 0) {
             LOG.log(
                     Level.INFO,
                     "Redis has failed over, and no lease of this client was missing. Acquisitions paused for " + period
@@ -89,7 +89,7 @@ final class GraceReport {
         }
         LOG.log(
                 Level.WARNING,
-                (policy.isDefault() ? "Redis has failed over" : "Redis has restarted or failed over")
+                (policy.coversRestarts() ? "Redis has restarted or failed over" : "Redis has failed over")
                         + ", and may have lost data. Leases of this client in the grace period of " + period + ": "
                         + reclaimed + " reclaimed, " + lost + " lost, " + replaced + " replaced an older holder.");
         events.reportLater(listener -> listener.gracePeriodEnded(reclaimed, lost, replaced));

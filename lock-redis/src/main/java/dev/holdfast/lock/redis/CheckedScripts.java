@@ -43,7 +43,9 @@ final class CheckedScripts {
 
     /** Whether the script is stopped during the wait. The others run, and grant to nobody. */
     static boolean waits(Script script, GracePolicy policy) {
-        return !script.isRenewal() && !RELEASES.contains(script) && !(policy.isDefault() && ORDERS.contains(script));
+        return !script.isRenewal()
+                && !RELEASES.contains(script)
+                && (policy.delaysOperators() || !ORDERS.contains(script));
     }
 
     /** The script behind the check. */

@@ -102,7 +102,7 @@ final class ServerProbes {
 
     /** See {@link dev.holdfast.lock.internal.grace.ReclaimingStore#probe}. */
     boolean probe(Stream<Subject> held) {
-        if (!servers.policy().isDefault()) {
+        if (servers.policy().probesEveryPrimary()) {
             probeAll();
             return true;
         }
@@ -143,7 +143,7 @@ final class ServerProbes {
 
     /** On a cluster it is the probe's timeout that reveals a primary that hangs. */
     private Script script() {
-        return servers.policy().isDefault() && !store.server().cluster() ? URGENT_PROBE : PROBE;
+        return servers.policy().probesUrgently() && !store.server().cluster() ? URGENT_PROBE : PROBE;
     }
 
     private static String entry(Server server) {
@@ -158,7 +158,7 @@ final class ServerProbes {
         Writes writes = report.writes() == Writes.LIMITED && store.server().shebang() ? Writes.YES : report.writes();
         isInconclusive = writes == Writes.LIMITED || writes == Writes.HIDDEN;
         // The default would rather pause too early than hours after the promotion.
-        boolean isServing = servers.policy().isDefault() ? writes != Writes.NO : writes == Writes.YES;
+        boolean isServing = servers.policy().needsProofOfWrites() ? writes == Writes.YES : writes != Writes.NO;
         servers.found(report.identity(), report.shard(), isServing, sentWith);
         Server known = servers.snapshot().get(report.identity().node());
         return known != null

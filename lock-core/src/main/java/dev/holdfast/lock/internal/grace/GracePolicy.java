@@ -1,12 +1,12 @@
 package dev.holdfast.lock.internal.grace;
 
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 
 /**
- * One of the two policies of the grace period.
+ * One of the two policies of the grace period: the default, or an explicit period that the application has set.
  *
- * <p>A period that the application has set follows every change of server, checks every request, and fails the calls that cannot wait.
- * The default follows only a promotion, checks acquisitions only after a sign of trouble, and stops its callers' clocks.
+ * <p>Each method is one rule in which they differ. Other classes ask for the rule, never for {@link #isDefault}.
  */
 public record GracePolicy(Duration period, boolean isDefault) {
 
@@ -16,5 +16,73 @@ public record GracePolicy(Duration period, boolean isDefault) {
     /** {@return the policy for a period that the application has set} */
     public static GracePolicy explicit(Duration period) {
         return new GracePolicy(period, false);
+    }
+
+    // ---- which changes of server count
+
+    /** {@return whether a restart counts, also one before the client began} The default covers only a promotion. */
+    public boolean coversRestarts() {
+        return !isDefault;
+    }
+
+    /** {@return whether the grace period is off on a cluster that hides its node ids} A promotion shows only in a slot's new owner. */
+    public boolean needsClusterNodeIds() {
+        return isDefault;
+    }
+
+    // ---- how the client notices them
+
+    /** {@return whether acquisitions and releases are checked only after a sign of trouble} An explicit period checks them always. */
+    public boolean checksOnlyInDoubt() {
+        return isDefault;
+    }
+
+    /** {@return whether a holder probes every primary} The default probes only those that have replicas and one of its leases. */
+    public boolean probesEveryPrimary() {
+        return !isDefault;
+    }
+
+    /** {@return whether a probe passes the 1.5 s in which a Sentinel's new primary gets only renewals} The two waits then overlap. */
+    public boolean probesUrgently() {
+        return isDefault;
+    }
+
+    // ---- who waits, and how
+
+    /** {@return whether the wait begins only with proof that the server accepts writes} By default, a probe's lack of a refusal does. */
+    public boolean needsProofOfWrites() {
+        return !isDefault;
+    }
+
+    /** {@return whether the wait is a pause, which counts towards no timeout} An explicit period fails the calls that cannot wait. */
+    public boolean stopsCallClocks() {
+        return isDefault;
+    }
+
+    /** {@return whether forced releases and resizes wait too} By default they run, and grant to nobody. */
+    public boolean delaysOperators() {
+        return !isDefault;
+    }
+
+    // ---- what the application is told
+
+    /** {@return whether a lease that is too long to be reclaimed is refused} The default grants it, and logs that. */
+    public boolean refusesUnreclaimableLeases() {
+        return !isDefault;
+    }
+
+    /** {@return whether a change of server is a warning even if no lease of the client was missing} */
+    public boolean warnsOfEveryChange() {
+        return !isDefault;
+    }
+
+    /** {@return the level at which to log that the protection does not apply} */
+    public Level unprotectedLevel() {
+        return isDefault ? Level.INFO : Level.WARNING;
+    }
+
+    /** {@return the policy's name, as the subject of a log message} */
+    public String title() {
+        return isDefault ? "The default grace period" : "The grace period";
     }
 }

@@ -28,7 +28,7 @@ public final class GraceWait extends Exception {
         return BackendUnavailableException.transientFailure(
                 "Redis has just started or failed over, and nothing is granted during the grace period of "
                         + Durations.text(policy.period()),
-                new GraceWait(policy.isDefault(), start, end, remaining));
+                new GraceWait(policy.stopsCallClocks(), start, end, remaining));
     }
 
     /** {@return the wait that caused this failure; null for any other failure} */

@@ -4,7 +4,6 @@ import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.spi.TimeSource;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
@@ -146,7 +145,7 @@ public final class KnownServers {
 
     /** {@return whether acquisitions and releases have to be checked} Renewals always are. */
     public boolean isInDoubt() {
-        return !policy.isDefault() || doubts.get() != dispelled.get();
+        return !policy.checksOnlyInDoubt() || doubts.get() != dispelled.get();
     }
 
     /** A request has failed, or something else suggests a change of server. */
@@ -206,7 +205,7 @@ public final class KnownServers {
             if (identity.runId.chars().allMatch(digit -> digit == '0'))
                 disable(
                         "Redis does not show its run_id to scripts (that needs +info, and some hosted services refuse it)");
-            else if (policy.isDefault() && identity.node.equals(identity.runId))
+            else if (policy.needsClusterNodeIds() && identity.node.equals(identity.runId))
                 disable("Redis refuses CLUSTER NODES in scripts");
             else if (known != null && isUnstable(known.identity, identity))
                 disable("the run_id of Redis keeps changing on one connection, as behind a sharding proxy");
@@ -232,10 +231,10 @@ public final class KnownServers {
             replaced.add(known.identity.id);
             replacedAt = now;
         }
-        if (policy.isDefault() ? isPromotion(known, identity, shard) : isReplacement(known, identity, shard))
+        if (policy.coversRestarts() ? isReplacement(known, identity, shard) : isPromotion(known, identity, shard))
             return new Server(identity, table.epoch + 1, isServing, now, end);
         // A server that the client has never met may have restarted too, which only its uptime shows.
-        return new Server(identity, 0, true, now, policy.isDefault() ? now : end - identity.uptime.toNanos());
+        return new Server(identity, 0, true, now, policy.coversRestarts() ? end - identity.uptime.toNanos() : now);
     }
 
     /** A cluster node that returns without its {@code nodes.conf} has a new id, and the slots of a node that is gone. */
@@ -287,8 +286,8 @@ public final class KnownServers {
     public void disable(String reason) {
         if (!isEnabled.getAndSet(false)) return;
         LOG.log(
-                policy.isDefault() ? Level.INFO : Level.WARNING,
-                (policy.isDefault() ? "The default grace period" : "The grace period")
+                policy.unprotectedLevel(),
+                policy.title()
                         + " is off until this client is restarted: " + reason
                         + ". After a failover or a restart of Redis, two clients may hold one lock.");
     }
