@@ -6,13 +6,11 @@ import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -72,16 +70,10 @@ public final class KnownServers {
     private final GracePolicy policy;
     private final TimeSource time;
     private final ReentrantLock mutex = new Mutex();
-
-    /** Outside a cluster, the ids of the servers that were replaced since the last reconnect. */
-    private final Set<String> replaced = new HashSet<>();
-
     private final SlotOwners slots = new SlotOwners();
+    private final ShardingProxyDetector proxy = new ShardingProxyDetector();
+    private final Doubt doubt = new Doubt();
 
-    private final AtomicLong doubts = new AtomicLong();
-    private final AtomicLong dispelled = new AtomicLong();
-
-    private long replacedAt;
     private volatile Table table = new Table(Map.of(), 0);
     private volatile boolean wasProbed;
     private volatile boolean isSurveyed;
@@ -145,12 +137,12 @@ public final class KnownServers {
 
     /** {@return whether acquisitions and releases have to be checked} Renewals always are. */
     public boolean isInDoubt() {
-        return !policy.checksOnlyInDoubt() || doubts.get() != dispelled.get();
+        return !policy.checksOnlyInDoubt() || doubt.lasts();
     }
 
     /** A request has failed, or something else suggests a change of server. */
     public void doubt() {
-        doubts.incrementAndGet();
+        doubt.raise();
     }
 
     /**
@@ -159,10 +151,9 @@ public final class KnownServers {
      * @return to be run when all of them are identified. It ends the doubts that arose before, unless a wait still lasts
      */
     public Runnable beginProbes() {
-        long before = doubts.get();
+        Runnable dispel = doubt.beginRound();
         return () -> {
-            if (table.byNode.values().stream().allMatch(server -> remaining(server) == 0))
-                dispelled.accumulateAndGet(before, Math::max);
+            if (table.byNode.values().stream().allMatch(server -> remaining(server) == 0)) dispel.run();
         };
     }
 
@@ -182,7 +173,7 @@ public final class KnownServers {
         doubt();
         mutex.lock();
         try {
-            replaced.clear();
+            proxy.reconnected();
         } finally {
             mutex.unlock();
         }
@@ -207,9 +198,9 @@ public final class KnownServers {
                         "Redis does not show its run_id to scripts (that needs +info, and some hosted services refuse it)");
             else if (policy.needsClusterNodeIds() && identity.node.equals(identity.runId))
                 disable("Redis refuses CLUSTER NODES in scripts");
-            else if (known != null && isUnstable(known.identity, identity))
+            else if (known != null && proxy.detects(known.identity, identity, time.nanos()))
                 disable("the run_id of Redis keeps changing on one connection, as behind a sharding proxy");
-            else put(classify(known, identity, shard, isServing), shard);
+            else put(serverAfter(known, identity, shard, isServing), shard);
             hasChanged = table.epoch != before;
         } finally {
             mutex.unlock();
@@ -218,60 +209,23 @@ public final class KnownServers {
         return isEnabled();
     }
 
-    private Server classify(@Nullable Server known, Identity identity, Shard shard, boolean isServing) {
+    private Server serverAfter(@Nullable Server known, Identity identity, Shard shard, boolean isServing) {
         long now = time.nanos();
         long end = now + policy.period().toNanos();
-        if (known != null && isSame(known.identity, identity)) {
+        List<Server> owners = slots.ownersOf(shard.slots()).stream()
+                .map(node -> Objects.requireNonNull(table.byNode.get(node)))
+                .toList();
+        ServerChange change = ServerChange.of(policy, new ServerChange.Before(known, owners, wasProbed), identity, shard, now);
+        if (known != null && change == ServerChange.NONE) {
             if (!known.isServing && isServing) return new Server(identity, known.epoch, true, now, end);
             // An equal record keeps the replies valid that are still in flight.
             if (known.identity.id.equals(identity.id)) return known;
             return new Server(identity, known.epoch, known.isServing, known.waitStart, known.waitEnd);
         }
-        if (known != null && identity.node.isEmpty()) {
-            replaced.add(known.identity.id);
-            replacedAt = now;
-        }
-        if (policy.coversRestarts() ? isReplacement(known, identity, shard) : isPromotion(known, identity, shard))
-            return new Server(identity, table.epoch + 1, isServing, now, end);
+        if (known != null) proxy.replaced(known.identity, now);
+        if (change == ServerChange.COVERED) return new Server(identity, table.epoch + 1, isServing, now, end);
         // A server that the client has never met may have restarted too, which only its uptime shows.
         return new Server(identity, 0, true, now, policy.coversRestarts() ? end - identity.uptime.toNanos() : now);
-    }
-
-    /** A cluster node that returns without its {@code nodes.conf} has a new id, and the slots of a node that is gone. */
-    private boolean isReplacement(@Nullable Server known, Identity found, Shard shard) {
-        return known != null
-                || (wasProbed && found.mayBePromoted())
-                || !shard.liveNodes().containsAll(slots.ownersOf(shard.slots()));
-    }
-
-    /** A restart is no promotion: programs rely on losing their leases then, and rebuild their data. */
-    private boolean isPromotion(@Nullable Server known, Identity found, Shard shard) {
-        if (known != null) return succeeds(found, known);
-        return slots.ownersOf(shard.slots()).stream()
-                .map(table.byNode::get)
-                .anyMatch(former -> former != null && succeeds(found, former));
-    }
-
-    private boolean succeeds(Identity found, Server former) {
-        return switch (found.history) {
-            case NONE -> false;
-            case REPLICA -> true;
-            // A process that already ran when the client found the former primary is not its restart.
-            case INHERITED ->
-                found.runId.equals(former.identity.runId) || found.uptime.toNanos() > time.nanos() - former.waitStart;
-        };
-    }
-
-    /** A primary also gets a new replication ID when its first replica attaches. */
-    private static boolean isSame(Identity known, Identity found) {
-        return known.runId.equals(found.runId) && (known.id.equals(found.id) || !found.mayBePromoted());
-    }
-
-    /** A proxy may hide one failover. It does not bring back a replaced primary, or hide two failovers within a second. */
-    private boolean isUnstable(Identity known, Identity found) {
-        if (replaced.isEmpty() || known.runId.equals(found.runId)) return false;
-        return replaced.contains(found.id)
-                || time.nanos() - replacedAt < Duration.ofSeconds(1).toNanos();
     }
 
     private void put(Server server, Shard shard) {
