@@ -29,7 +29,7 @@ jobs:
           - mvn surefire:test -pl examples -Dtest=RealTrackTest -Dholdfast.races=all
           - mvn surefire:test -pl lock-core -Dtest='MariaGatesTest*'
           - mvn surefire:test -Pfull -pl lock-core -Dtest=SimulationTest -Dholdfast.simulation.seeds=2400
-          - mvn surefire:test -Pfull -pl lock-core -Dtest=GraceSimulationTest -Dholdfast.simulation.seeds=2400
+          - mvn surefire:test -Pfull -pl lock-redis -Dtest=GraceSimulationTest -Dholdfast.simulation.seeds=2400
           - tools/mutants/run
           - .ci/outside
           - .ci/same-bytes

@@ -7,6 +7,7 @@ import static dev.holdfast.lock.internal.grace.ReclaimingStore.Outcome.REPLACED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.lock.internal.grace.ReclaimingStore.Outcome;
+import dev.holdfast.lock.spi.GrantListener;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.Mode;
 import dev.holdfast.lock.spi.OwnerId;
@@ -88,12 +89,24 @@ class ReclaimScriptsTest extends ScriptsOnServer {
     @EnumSource(names = {"LOCK", "READ", "WRITE"})
     void anOlderRivalIsDisplacedAndNotified(Kind kind) throws InterruptedException {
         OwnerId rival = holdingRival(kind);
-        BlockingQueue<String> messages = new LinkedBlockingQueue<>();
-        var subscription = transport.subscribe(Keys.channel(rival.client()), messages::add, () -> {});
+        BlockingQueue<OwnerId> revoked = new LinkedBlockingQueue<>();
+        GrantListener listener = new GrantListener() {
+            @Override
+            public void granted(String name, OwnerId owner, long grant) {}
+
+            @Override
+            public void resumed() {}
+
+            @Override
+            public void revoked(String name, OwnerId owner, String by) {
+                revoked.add(owner);
+            }
+        };
+        var subscription = store.subscribe(rival.client(), listener);
         try (subscription) {
             setFence(kind, GRANT - 1);
             assertThat(reclaim(owner(kind, "a"), LEASE)).isEqualTo(REPLACED);
-            assertThat(messages.poll(10, TimeUnit.SECONDS)).startsWith("revoked " + rival.text());
+            assertThat(revoked.poll(10, TimeUnit.SECONDS)).isEqualTo(rival);
         }
         assertThat(renew(rival, LEASE)).isFalse();
         assertThat(fence(kind)).isEqualTo(kind == Kind.LOCK ? LAST : GRANT);
@@ -134,7 +147,8 @@ class ReclaimScriptsTest extends ScriptsOnServer {
     @Test
     void aWritersReclaimIsEvidenceAgainstAnOlderReaderAlsoAfterAReadersReclaim() {
         assertThat(reclaim(owner(Kind.READ, "b"), LEASE, LAST + 1, LAST + 1, 0)).isEqualTo(RECLAIMED);
-        assertThat(reclaim(owner(Kind.WRITE, "c"), LEASE, LAST + 2, LAST + 2, 0)).isEqualTo(REPLACED);
+        assertThat(reclaim(owner(Kind.WRITE, "c"), LEASE, LAST + 2, LAST + 2, 0))
+                .isEqualTo(REPLACED);
         leave(owner(Kind.WRITE, "c"));
         assertThat(reclaim(owner(Kind.READ, "a"), LEASE)).isEqualTo(LOST);
     }

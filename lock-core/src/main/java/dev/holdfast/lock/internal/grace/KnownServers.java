@@ -215,7 +215,8 @@ public final class KnownServers {
         List<Server> owners = slots.ownersOf(shard.slots()).stream()
                 .map(node -> Objects.requireNonNull(table.byNode.get(node)))
                 .toList();
-        ServerChange change = ServerChange.of(policy, new ServerChange.Before(known, owners, wasProbed), identity, shard, now);
+        ServerChange change =
+                ServerChange.of(policy, new ServerChange.Before(known, owners, wasProbed), identity, shard, now);
         if (known != null && change == ServerChange.NONE) {
             if (!known.isServing && isServing) return new Server(identity, known.epoch, true, now, end);
             // An equal record keeps the replies valid that are still in flight.

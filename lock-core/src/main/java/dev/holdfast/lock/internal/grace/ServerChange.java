@@ -60,7 +60,8 @@ enum ServerChange {
             case REPLICA -> true;
             // A process that already ran when the client found the former primary is not its restart.
             case INHERITED ->
-                found.runId().equals(former.identity().runId()) || found.uptime().toNanos() > now - former.waitStart();
+                found.runId().equals(former.identity().runId())
+                        || found.uptime().toNanos() > now - former.waitStart();
         };
     }
 }

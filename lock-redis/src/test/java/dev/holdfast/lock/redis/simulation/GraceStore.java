@@ -1,10 +1,10 @@
-package dev.holdfast.lock.simulation;
+package dev.holdfast.lock.redis.simulation;
 
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.grace.KnownServers;
 import dev.holdfast.lock.internal.grace.ReclaimingStore;
 import dev.holdfast.lock.memory.InMemoryLeaseStore;
-import dev.holdfast.lock.simulation.GraceServerCheck.Treatment;
+import dev.holdfast.lock.redis.RealServerCheck.Treatment;
 import dev.holdfast.lock.spi.GrantListener;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.LeaseInspector;
@@ -23,13 +23,13 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** One client's view of the {@link ForgetfulServer}. Its commands go through a {@link GraceServerCheck}. */
+/** One client's view of the {@link ForgetfulServer}. Its commands go through a {@link GraceTransport}. */
 final class GraceStore implements ReclaimingStore {
 
     private final GraceSimulation run;
     private final GraceClient client;
     private final ForgetfulServer server;
-    private final GraceServerCheck check;
+    private final GraceTransport check;
 
     /** Until when each owner may rely on its lease, by the replies that this client has received. */
     private final Map<OwnerId, Long> deadlines;
@@ -40,13 +40,13 @@ final class GraceStore implements ReclaimingStore {
     private boolean hasRehearsed;
 
     GraceStore(GraceSimulation run, GraceClient client) {
-        this(run, client, new GraceServerCheck(run, client), new HashMap<>(), true);
+        this(run, client, new GraceTransport(run, client), new HashMap<>(), true);
     }
 
     private GraceStore(
             GraceSimulation run,
             GraceClient client,
-            GraceServerCheck check,
+            GraceTransport check,
             Map<OwnerId, Long> deadlines,
             boolean isChecked) {
         this.run = run;
@@ -76,13 +76,12 @@ final class GraceStore implements ReclaimingStore {
 
     @Override
     public KnownServers servers() {
-        return check.servers;
+        return check.view.servers();
     }
 
     @Override
     public boolean probe(Stream<Subject> held) {
-        check.probeShard();
-        return true;
+        return check.view.probe(held);
     }
 
     @Override
@@ -92,7 +91,7 @@ final class GraceStore implements ReclaimingStore {
 
     @Override
     public void survey() {
-        check.probeAll();
+        check.view.survey();
     }
 
     @Override
@@ -108,7 +107,7 @@ final class GraceStore implements ReclaimingStore {
                 List.of(request.owner()),
                 request.lease(),
                 outcome -> outcome != Outcome.LOST,
-                check.sendOnce(request.toString(), (epoch, grants) -> {
+                check.send(request.toString(), Treatment.RECLAIM, (epoch, grants) -> {
                             Outcome outcome = server.reclaim(request, epoch);
                             if (outcome != Outcome.LOST) return outcome;
                             run.record(GraceEvent.RECLAIM_REFUSED);
@@ -128,7 +127,7 @@ final class GraceStore implements ReclaimingStore {
         if (hasRehearsed) run.fail(client + " rehearses a second reclaim");
         hasRehearsed = true;
         run.record(GraceEvent.REHEARSAL);
-        return check.sendOnce(request.toString(), (epoch, grants) -> server.reclaim(request, epoch));
+        return check.send(request.toString(), Treatment.RECLAIM, (epoch, grants) -> server.reclaim(request, epoch));
     }
 
     @Override
@@ -206,12 +205,13 @@ final class GraceStore implements ReclaimingStore {
 
     @Override
     public CompletionStage<Boolean> leaveAfter(String name, OwnerId owner, Duration delay) {
-        return check.observe(client.link.send("leave later " + owner, () -> server.leaveAfter(name, owner, delay)));
+        return check.send(
+                "leave later " + owner, Treatment.EXEMPT, (epoch, grants) -> server.leaveAfter(name, owner, delay));
     }
 
     @Override
     public CompletionStage<Boolean> raise(String name, OwnerId owner, long grant) {
-        return check.observe(client.link.send("raise " + owner, () -> server.raise(name, owner, grant)));
+        return check.send("raise " + owner, Treatment.EXEMPT, (epoch, grants) -> server.raise(name, owner, grant));
     }
 
     @Override

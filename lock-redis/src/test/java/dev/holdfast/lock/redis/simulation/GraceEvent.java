@@ -1,4 +1,4 @@
-package dev.holdfast.lock.simulation;
+package dev.holdfast.lock.redis.simulation;
 
 /** What has to occur in the runs of {@link GraceSimulationTest}, for each workload. */
 enum GraceEvent {

@@ -1,8 +1,8 @@
-package dev.holdfast.lock.simulation;
+package dev.holdfast.lock.redis.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.holdfast.lock.simulation.GraceSimulation.Workload;
+import dev.holdfast.lock.redis.simulation.GraceSimulation.Workload;
 import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;

@@ -1,4 +1,4 @@
-package dev.holdfast.lock.simulation;
+package dev.holdfast.lock.redis.simulation;
 
 import dev.holdfast.lock.internal.grace.GracePolicy;
 import dev.holdfast.lock.internal.grace.KnownServers.History;
@@ -72,7 +72,7 @@ final class GraceSimulation {
             if (steps > MAX_STEPS) fail("the clients never come to rest");
         }
         for (GraceClient client : clients.values()) if (!client.isIdle()) fail(client + " hangs");
-        if (violation != null) throw new Simulation.Violation(violation);
+        if (violation != null) throw new AssertionError(violation);
         return events;
     }
 
