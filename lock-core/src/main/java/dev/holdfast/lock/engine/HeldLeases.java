@@ -1,34 +1,67 @@
 package dev.holdfast.lock.engine;
 
 import dev.holdfast.lock.Subject;
-import java.util.Collection;
-import java.util.Objects;
-import java.util.stream.Stream;
+import dev.holdfast.lock.internal.grace.ReclaimingStore;
+import java.util.BitSet;
+import java.util.Map;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A live view of the leases that a client would reclaim. For any thread that holds no resource's mutex. */
-record HeldLeases(Collection<LocalResource> resources) implements GracePeriod.Holdings {
+/** The leases that a client would reclaim, ordered by cluster slot, so that a probe finds one of each shard without a scan. Thread-safe. */
+final class HeldLeases<L> implements ReclaimingStore.Holdings {
 
-    @Override
-    public Stream<Subject> subjects() {
-        return resources.stream()
-                .filter(resource -> reclaimOf(resource) != null)
-                .map(LocalResource::subject);
+    /** A key is the slot, followed by a serial number. */
+    private static final int SERIAL_BITS = 48;
+
+    private final ConcurrentNavigableMap<Long, L> byKey = new ConcurrentSkipListMap<>();
+    private final AtomicLong serial = new AtomicLong();
+    private final Function<L, Subject> subjectOf;
+
+    HeldLeases(Function<L, Subject> subjectOf) {
+        this.subjectOf = subjectOf;
+    }
+
+    /** Returns the key by which to remove the lease. */
+    long add(int slot, L lease) {
+        long key = firstKeyOf(slot) + serial.incrementAndGet();
+        byKey.put(key, lease);
+        return key;
+    }
+
+    void remove(long key) {
+        byKey.remove(key);
+    }
+
+    /** Null if the client has no lease. */
+    @Nullable
+    L any() {
+        Map.Entry<Long, L> first = byKey.firstEntry();
+        return first == null ? null : first.getValue();
     }
 
     @Override
-    public void rehearseReclaim() {
-        resources.stream()
-                .map(HeldLeases::reclaimOf)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .ifPresent(LeaseReclaim::rehearse);
+    public @Nullable Subject nextIn(BitSet slots, int afterSlot) {
+        Subject next = firstIn(slots, afterSlot + 1);
+        return next != null ? next : firstIn(slots, 0);
     }
 
-    private static @Nullable LeaseReclaim reclaimOf(LocalResource resource) {
-        return resource.<@Nullable LeaseReclaim>callUnderMutex(actions -> {
-            for (StoreLease lease : resource.storeLeases()) if (lease.reclaim != null) return lease.reclaim;
-            return null;
-        });
+    /** Skips the leases between two ranges of slots in one step. */
+    private @Nullable Subject firstIn(BitSet slots, int fromSlot) {
+        int slot = slots.nextSetBit(fromSlot);
+        while (slot >= 0) {
+            Map.Entry<Long, L> lease = byKey.ceilingEntry(firstKeyOf(slot));
+            if (lease == null) break;
+            int held = (int) (lease.getKey() >>> SERIAL_BITS);
+            if (slots.get(held)) return subjectOf.apply(lease.getValue());
+            slot = slots.nextSetBit(held);
+        }
+        return null;
+    }
+
+    private static long firstKeyOf(int slot) {
+        return (long) slot << SERIAL_BITS;
     }
 }

@@ -1,6 +1,5 @@
 package dev.holdfast.lock.engine;
 
-import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.grace.GracePolicy;
 import dev.holdfast.lock.internal.grace.KnownServers;
 import dev.holdfast.lock.internal.grace.KnownServers.History;
@@ -23,7 +22,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** A store whose promotions lose nothing. An acquisition or conversion takes {@link #LATENCY}, and is refused during the wait. */
 final class PausingStore implements ReclaimingStore {
@@ -128,8 +126,13 @@ final class PausingStore implements ReclaimingStore {
     }
 
     @Override
-    public boolean probe(Stream<Subject> held) {
+    public boolean probe(Holdings held) {
         return false;
+    }
+
+    @Override
+    public int slotOf(String name) {
+        return 0;
     }
 
     @Override

@@ -4,23 +4,21 @@ import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.grace.KnownServers;
 import dev.holdfast.lock.internal.grace.KnownServers.Server;
+import dev.holdfast.lock.internal.grace.ReclaimingStore.Holdings;
 import dev.holdfast.lock.redis.ServerReport.Writes;
 import dev.holdfast.lock.spi.TimeSource;
+import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.Script;
 import dev.holdfast.redis.Slots;
 import dev.holdfast.redis.internal.ErrorReply;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashSet;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 
 /** Looks for a change of server where no request does. After a failure the next request or probe identifies it. Thread-safe. */
 @SuppressWarnings("FutureReturnValueIgnored") // the callbacks handle both outcomes
@@ -38,6 +36,9 @@ final class ServerProbes {
 
     /** When each node has last passed the check, which its first replica would have failed. */
     private final Map<String, Long> checkedAt = new ConcurrentHashMap<>();
+
+    /** Each node's probes take turns among its slots that have a lease. That shows a slot that has moved since the node has reported. */
+    private final Map<String, Integer> lastProbedSlot = new ConcurrentHashMap<>();
 
     private final RedisLeaseStore store;
     private final KnownServers servers;
@@ -101,23 +102,29 @@ final class ServerProbes {
     }
 
     /** See {@link dev.holdfast.lock.internal.grace.ReclaimingStore#probe}. */
-    boolean probe(Stream<Subject> held) {
+    boolean probe(Holdings held) {
         if (servers.policy().probesEveryPrimary()) {
             probeAll();
             return true;
         }
-        List<Subject> candidates = new ArrayList<>(
-                held.limit(store.server().cluster() ? Long.MAX_VALUE : 1).toList());
-        // A slot may have moved since its node has reported. A name in it shows that when its turn comes.
-        Collections.shuffle(candidates);
-        Set<String> probed = new HashSet<>();
-        for (Subject subject : candidates) {
+        Map<String, Server> known = servers.snapshot();
+        boolean hasProbed = false;
+        for (Map.Entry<String, BitSet> shard : servers.slotsByNode().entrySet()) {
+            String node = shard.getKey();
+            Server server = known.get(node);
+            if (server != null && server.isServing() && !mayHaveReplicas(server)) continue;
+            Subject subject = held.nextIn(shard.getValue(), lastProbedSlot.getOrDefault(node, -1));
+            if (subject == null) continue;
+            lastProbedSlot.put(node, slotOf(subject.name()));
             String key = KeyLayout.of(subject.kind()).heldKeys(subject.name()).get(0);
-            Server server = servers.serverOf(Slots.of(key));
-            String listed = server == null || !server.isServing() ? "" : entry(server);
-            if ((server == null || mayHaveReplicas(server)) && probed.add(listed)) probeShard(key, listed);
+            probeShard(key, server == null || !server.isServing() ? "" : entry(server));
+            hasProbed = true;
         }
-        return !probed.isEmpty();
+        return hasProbed;
+    }
+
+    int slotOf(String name) {
+        return store.server().cluster() ? Slots.of(Keys.of(name, "")) : 0;
     }
 
     private boolean mayHaveReplicas(Server server) {

@@ -5,6 +5,7 @@ import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +66,7 @@ public final class KnownServers {
     public record Server(Identity identity, int epoch, boolean isServing, long waitStart, long waitEnd) {}
 
     /** One object, so that a thread that sees a server also sees its epoch, and the reverse. */
-    private record Table(Map<String, Server> byNode, int epoch) {}
+    private record Table(Map<String, Server> byNode, Map<String, BitSet> slots, int epoch) {}
 
     private final GracePolicy policy;
     private final TimeSource time;
@@ -74,7 +75,7 @@ public final class KnownServers {
     private final ShardingProxyDetector proxy = new ShardingProxyDetector();
     private final Doubt doubt = new Doubt();
 
-    private volatile Table table = new Table(Map.of(), 0);
+    private volatile Table table = new Table(Map.of(), slots.copy(), 0);
     private volatile boolean wasProbed;
     private volatile boolean isSurveyed;
     private final AtomicBoolean isEnabled = new AtomicBoolean(true);
@@ -127,12 +128,15 @@ public final class KnownServers {
 
     /** {@return the server that has last reported this slot, or the only one outside a cluster; null if there is none} */
     public @Nullable Server serverOf(int slot) {
-        mutex.lock();
-        try {
-            return table.byNode.get(slots.ownerOf(slot));
-        } finally {
-            mutex.unlock();
-        }
+        Table current = table;
+        for (Map.Entry<String, BitSet> node : current.slots.entrySet())
+            if (node.getValue().get(slot)) return current.byNode.get(node.getKey());
+        return null;
+    }
+
+    /** {@return the slots of each node, not to be changed} The empty node has those that no cluster node has reported. */
+    public Map<String, BitSet> slotsByNode() {
+        return table.slots;
     }
 
     /** {@return whether acquisitions and releases have to be checked} Renewals always are. */
@@ -234,7 +238,7 @@ public final class KnownServers {
         Map<String, Server> next = new TreeMap<>(table.byNode);
         slots.assign(server.identity.node, shard).forEach(next::remove);
         next.put(server.identity.node, server);
-        table = new Table(Collections.unmodifiableMap(next), Math.max(table.epoch, server.epoch));
+        table = new Table(Collections.unmodifiableMap(next), slots.copy(), Math.max(table.epoch, server.epoch));
     }
 
     /** Turns the grace period off for good, and logs that once. */

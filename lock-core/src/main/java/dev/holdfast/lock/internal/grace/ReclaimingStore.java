@@ -4,9 +4,10 @@ import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.spi.OwnerId;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One client's view of a store {@linkplain LeaseStore#withGracePeriod with a grace period}.
@@ -38,6 +39,14 @@ public interface ReclaimingStore extends LeaseStore {
         REPLACED
     }
 
+    /** The names of the leases that a client would reclaim. */
+    interface Holdings {
+
+        /** {@return one in these slots, from the next slot that has any, in cyclic order; null if there is none} */
+        @Nullable
+        Subject nextIn(BitSet slots, int afterSlot);
+    }
+
     /** {@return the servers that this view has met} */
     KnownServers servers();
 
@@ -51,10 +60,12 @@ public interface ReclaimingStore extends LeaseStore {
      * Checks the primaries against the known servers, in the background. With the default policy these are only the ones that have
      * replicas and any of the names.
      *
-     * @param held what the client holds; not empty
      * @return whether anything was sent
      */
-    boolean probe(Stream<Subject> held);
+    boolean probe(Holdings held);
+
+    /** {@return the cluster slot of a name; 0 outside a cluster} */
+    int slotOf(String name);
 
     /** {@return the store behind this view, for a request that cannot wait any longer} */
     LeaseStore unchecked();

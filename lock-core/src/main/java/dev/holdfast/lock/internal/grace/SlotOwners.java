@@ -12,13 +12,21 @@ import java.util.Map;
  */
 final class SlotOwners {
 
+    private static final int SLOTS = 16_384;
+
     private final Map<String, BitSet> byNode = new HashMap<>();
 
-    /** Empty if no node has reported the slot. */
-    String ownerOf(int slot) {
-        for (Map.Entry<String, BitSet> each : byNode.entrySet())
-            if (each.getValue().get(slot)) return each.getKey();
-        return "";
+    /** A copy of each node's slots. The empty node has those that no node has reported, which outside a cluster are all. */
+    Map<String, BitSet> copy() {
+        Map<String, BitSet> copy = new HashMap<>();
+        BitSet unreported = new BitSet();
+        unreported.set(0, SLOTS);
+        byNode.forEach((node, slots) -> {
+            copy.put(node, (BitSet) slots.clone());
+            unreported.andNot(slots);
+        });
+        copy.put("", unreported);
+        return Map.copyOf(copy);
     }
 
     /** The nodes that had any of these slots. */

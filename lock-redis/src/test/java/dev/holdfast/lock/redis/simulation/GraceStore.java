@@ -1,6 +1,5 @@
 package dev.holdfast.lock.redis.simulation;
 
-import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.grace.KnownServers;
 import dev.holdfast.lock.internal.grace.ReclaimingStore;
 import dev.holdfast.lock.memory.InMemoryLeaseStore;
@@ -21,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** One client's view of the {@link ForgetfulServer}. Its commands go through a {@link GraceTransport}. */
 final class GraceStore implements ReclaimingStore {
@@ -80,8 +78,13 @@ final class GraceStore implements ReclaimingStore {
     }
 
     @Override
-    public boolean probe(Stream<Subject> held) {
+    public boolean probe(Holdings held) {
         return check.view.probe(held);
+    }
+
+    @Override
+    public int slotOf(String name) {
+        return 0;
     }
 
     @Override
