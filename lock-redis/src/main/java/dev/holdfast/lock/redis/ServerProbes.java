@@ -26,7 +26,7 @@ final class ServerProbes {
 
     private static final Script PROBE = CheckedScripts.load("server_probe.lua");
 
-    /** Passes the pause of a Sentinel's new primary, so that the two pauses overlap. */
+    /** Passes the pause of a Sentinel's new primary, so that the two pauses overlap. On a cluster it refreshes the topology if it is late. */
     private static final Script URGENT_PROBE = PROBE.asRenewal();
 
     private static final long BETWEEN_DISPELS = Duration.ofSeconds(1).toNanos();
@@ -58,7 +58,7 @@ final class ServerProbes {
 
     /** Has every primary report, also a known one: its slots may have changed. */
     void survey() {
-        probeAll(servers.snapshot(), "");
+        probeAll(script(false), servers.snapshot(), "");
     }
 
     /** A request has succeeded, so the primaries may be identifiable again. */
@@ -69,16 +69,21 @@ final class ServerProbes {
     }
 
     void probeAll() {
+        probeAll(script(false));
+    }
+
+    private void probeAll(Script script) {
         Map<String, Server> known = servers.snapshot();
         StringBuilder listed = new StringBuilder();
         for (Server server : known.values()) if (server.isServing() || isInconclusive) listed.append(entry(server));
-        probeAll(known, listed.toString());
+        probeAll(script, known, listed.toString());
     }
 
-    private void probeAll(Map<String, Server> known, String listed) {
+    private void probeAll(Script script, Map<String, Server> known, String listed) {
         Runnable allIdentified = servers.beginProbes();
-        List<CompletableFuture<Boolean>> replies =
-                store.nodes().stream().map(node -> probe(node, known, listed)).toList();
+        List<CompletableFuture<Boolean>> replies = store.nodes().stream()
+                .map(node -> probe(node, script, known, listed))
+                .toList();
         CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new)).whenComplete((done, failure) -> {
             servers.surveyed();
             if (failure == null && replies.stream().allMatch(reply -> reply.getNow(false))) allIdentified.run();
@@ -87,8 +92,9 @@ final class ServerProbes {
     }
 
     /** Completes with whether the primary is identified and serving. */
-    private CompletableFuture<Boolean> probe(RedisTransport node, Map<String, Server> known, String listed) {
-        return Futures.ask(() -> store.runAt(node, script(), List.of(listed))).handle((reply, failure) -> {
+    private CompletableFuture<Boolean> probe(
+            RedisTransport node, Script script, Map<String, Server> known, String listed) {
+        return Futures.ask(() -> store.runAt(node, script, List.of(listed))).handle((reply, failure) -> {
             if (failure == null) {
                 hasReply = true;
                 return record(reply, known);
@@ -104,7 +110,7 @@ final class ServerProbes {
     /** See {@link dev.holdfast.lock.internal.grace.ReclaimingStore#probe}. */
     boolean probe(Holdings held) {
         if (servers.policy().probesEveryPrimary()) {
-            probeAll();
+            probeAll(script(true));
             return true;
         }
         Map<String, Server> known = servers.snapshot();
@@ -141,16 +147,18 @@ final class ServerProbes {
 
     private void probeShard(String key, String listed) {
         Map<String, Server> known = servers.snapshot();
-        Futures.ask(() -> store.runAlone(script(), List.of(key), List.of(listed)))
+        Futures.ask(() -> store.runAlone(script(true), List.of(key), List.of(listed)))
                 .whenComplete((reply, failure) -> {
                     if (failure != null) servers.doubt();
                     else if (record(reply, known)) passedCheck(key);
                 });
     }
 
-    /** On a cluster it is the probe's timeout that reveals a primary that hangs. */
-    private Script script() {
-        return servers.policy().probesUrgently() && !store.server().cluster() ? URGENT_PROBE : PROBE;
+    /** Only a holder has to notice a cluster's hung primary in time. Queries of other clients would add to an overload. */
+    private Script script(boolean protectsLeases) {
+        boolean isUrgent =
+                store.server().cluster() ? protectsLeases : servers.policy().probesUrgently();
+        return isUrgent ? URGENT_PROBE : PROBE;
     }
 
     private static String entry(Server server) {
