@@ -91,7 +91,7 @@ final class ServerProbes {
         });
     }
 
-    /** Completes with whether the primary is identified and serving. */
+    /** Completes with whether the primary is identified, and another probe could show nothing more. */
     private CompletableFuture<Boolean> probe(
             RedisTransport node, Script script, Map<String, Server> known, String listed) {
         return Futures.ask(() -> store.runAt(node, script, List.of(listed))).handle((reply, failure) -> {
@@ -171,13 +171,12 @@ final class ServerProbes {
         if (report.isEmptyNode()) return false;
         // From 7.0 on, a server that refuses writes also refuses the probe.
         Writes writes = report.writes() == Writes.LIMITED && store.server().shebang() ? Writes.YES : report.writes();
-        isInconclusive = writes == Writes.LIMITED || writes == Writes.HIDDEN;
-        // The default would rather pause too early than hours after the promotion.
-        boolean isServing = servers.policy().needsProofOfWrites() ? writes == Writes.YES : writes != Writes.NO;
-        servers.found(report.identity(), report.shard(), isServing, sentWith);
+        boolean needsKeys = writes == Writes.LIMITED || writes == Writes.HIDDEN;
+        isInconclusive = needsKeys;
+        servers.found(report.identity(), report.shard(), writes == Writes.YES, sentWith);
         Server known = servers.snapshot().get(report.identity().node());
         return known != null
-                && known.isServing()
+                && (known.isServing() || needsKeys)
                 && known.identity().id().equals(report.identity().id());
     }
 }

@@ -146,7 +146,7 @@ class ReclaimScriptsTest extends ScriptsOnServer {
 
     @Test
     void aWritersReclaimIsEvidenceAgainstAnOlderReaderAlsoAfterAReadersReclaim() {
-        assertThat(reclaim(owner(Kind.READ, "b"), LEASE, LAST + 1, LAST + 1, 0)).isEqualTo(RECLAIMED);
+        assertThat(reclaim(owner(Kind.READ, "b"), LEASE, LAST, LAST, 0)).isEqualTo(RECLAIMED);
         assertThat(reclaim(owner(Kind.WRITE, "c"), LEASE, LAST + 2, LAST + 2, 0))
                 .isEqualTo(REPLACED);
         leave(owner(Kind.WRITE, "c"));

@@ -49,11 +49,6 @@ public record GracePolicy(Duration period, boolean isDefault) {
 
     // ---- who waits, and how
 
-    /** {@return whether the wait begins only with proof that the server accepts writes} By default, a probe's lack of a refusal does. */
-    public boolean needsProofOfWrites() {
-        return !isDefault;
-    }
-
     /** {@return whether the wait is a pause, which counts towards no timeout} An explicit period fails the calls that cannot wait. */
     public boolean stopsCallClocks() {
         return isDefault;

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariant: a server that replaces another gets a new {@link #epoch} before it executes anything. A lease whose last confirmed
  * request was sent in an earlier epoch was therefore confirmed by another server. With the {@linkplain GracePolicy default policy} that
- * holds only for a promotion, and only while the client is {@linkplain #isInDoubt in doubt}. Thread-safe.
+ * holds only for a promotion, and only while the client is {@linkplain #isInDoubt in doubt}. A promoted server that has not accepted a
+ * write yet outlasts the doubt, in {@link #unservedSlots}. Thread-safe.
  */
 public final class KnownServers {
 
@@ -66,7 +67,7 @@ public final class KnownServers {
     public record Server(Identity identity, int epoch, boolean isServing, long waitStart, long waitEnd) {}
 
     /** One object, so that a thread that sees a server also sees its epoch, and the reverse. */
-    private record Table(Map<String, Server> byNode, Map<String, BitSet> slots, int epoch) {}
+    private record Table(Map<String, Server> byNode, Map<String, BitSet> slots, BitSet unserved, int epoch) {}
 
     private final GracePolicy policy;
     private final TimeSource time;
@@ -75,7 +76,7 @@ public final class KnownServers {
     private final ShardingProxyDetector proxy = new ShardingProxyDetector();
     private final Doubt doubt = new Doubt();
 
-    private volatile Table table = new Table(Map.of(), slots.copy(), 0);
+    private volatile Table table = new Table(Map.of(), slots.copy(), new BitSet(), 0);
     private volatile boolean wasProbed;
     private volatile boolean isSurveyed;
     private final AtomicBoolean isEnabled = new AtomicBoolean(true);
@@ -139,7 +140,15 @@ public final class KnownServers {
         return table.slots;
     }
 
-    /** {@return whether acquisitions and releases have to be checked} Renewals always are. */
+    /**
+     * {@return the slots whose server has yet to accept a write, not to be changed} Requests for them have to be checked, so that the
+     * first one begins the wait. Read this before {@link #isInDoubt}, which takes over then.
+     */
+    public BitSet unservedSlots() {
+        return table.unserved;
+    }
+
+    /** {@return whether all acquisitions and releases have to be checked} Renewals always are. */
     public boolean isInDoubt() {
         return !policy.checksOnlyInDoubt() || doubt.lasts();
     }
@@ -157,7 +166,13 @@ public final class KnownServers {
     public Runnable beginProbes() {
         Runnable dispel = doubt.beginRound();
         return () -> {
-            if (table.byNode.values().stream().allMatch(server -> remaining(server) == 0)) dispel.run();
+            // Under the mutex, because a wait that begins raises its doubt before it shows in the table.
+            mutex.lock();
+            try {
+                if (table.byNode.values().stream().allMatch(server -> remaining(server) == 0)) dispel.run();
+            } finally {
+                mutex.unlock();
+            }
         };
     }
 
@@ -234,11 +249,17 @@ public final class KnownServers {
     }
 
     private void put(Server server, Shard shard) {
-        if (server.epoch > table.epoch) doubt();
         Map<String, Server> next = new TreeMap<>(table.byNode);
         slots.assign(server.identity.node, shard).forEach(next::remove);
-        next.put(server.identity.node, server);
-        table = new Table(Collections.unmodifiableMap(next), slots.copy(), Math.max(table.epoch, server.epoch));
+        Server former = next.put(server.identity.node, server);
+        boolean beginsWait = former != null && !former.isServing && server.isServing;
+        if (server.epoch > table.epoch || beginsWait) doubt();
+        Map<String, BitSet> owned = slots.copy();
+        BitSet unserved = new BitSet();
+        next.forEach((node, each) -> {
+            if (!each.isServing) unserved.or(owned.getOrDefault(node, new BitSet()));
+        });
+        table = new Table(Collections.unmodifiableMap(next), owned, unserved, Math.max(table.epoch, server.epoch));
     }
 
     /** Turns the grace period off for good, and logs that once. */

@@ -66,6 +66,8 @@ final class ForgetfulServer {
     private final Deque<Write> writes = new ArrayDeque<>();
     private int process;
     private History history = History.NONE;
+    private boolean requiresReplicas;
+    private long writableFrom;
 
     ForgetfulServer(GraceSimulation run) {
         this.run = run;
@@ -94,6 +96,8 @@ final class ForgetfulServer {
 
     private void replace(History successor, int lostWrites, long lagMillis) {
         history = successor;
+        requiresReplicas = false;
+        writableFrom = run.now();
         for (int i = 0;
                 i < lostWrites && !writes.isEmpty() && run.now() - writes.getLast().at < lagMillis * 1_000_000;
                 i++) {
@@ -103,6 +107,20 @@ final class ForgetfulServer {
         }
         writes.clear();
         process++;
+    }
+
+    /** As Redis 6.2 with {@code min-replicas-to-write}: only a write shows whether a replica has attached yet. */
+    void refuseWritesFor(long millis) {
+        requiresReplicas = true;
+        writableFrom = run.now() + millis * 1_000_000;
+    }
+
+    boolean requiresReplicas() {
+        return requiresReplicas;
+    }
+
+    boolean hasAcceptedWritesFor(long millis) {
+        return run.now() - writableFrom >= millis * 1_000_000;
     }
 
     Set<OwnerId> holders(String name) {

@@ -113,6 +113,7 @@ final class GraceChecker {
     private void checkReleased(String name, Map<OwnerId, Long> releasedAt) {
         for (OwnerId holder : run.server.holders(name))
             if (run.now() - releasedAt.getOrDefault(holder, run.now()) > RELEASE_MILLIS * 1_000_000
+                    && run.server.hasAcceptedWritesFor(RELEASE_MILLIS)
                     && run.server.outlastsClaim(name, holder)
                     && run.client(holder).hasKnownServerFor(RELEASE_MILLIS)
                     && !run.client(holder).isExcused())

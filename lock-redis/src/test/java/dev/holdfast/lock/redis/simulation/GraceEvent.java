@@ -11,6 +11,8 @@ enum GraceEvent {
     LOST_RECLAIM,
     FAILOVER_WITHOUT_RECONNECT,
     FAILOVER_DURING_WAIT,
+    /** The new primary refuses a write. */
+    WRITE_REFUSED,
     LATE_CLIENT,
     PAUSE_BEFORE_RECLAIM,
     WAIT,

@@ -97,6 +97,12 @@ final class GraceSimulation {
         if (isDefaultRestart) checker.restarted();
         if (isDefaultRestart || (policy.isDefault() && isHidden)) suspendPromise();
 
+        if (!isSecond && !isUnprotected && random.nextInt(5) == 0) {
+            // Longer than the period, and short enough for a lease that was renewed on time.
+            server.refuseWritesFor(random.nextInt(4000));
+            after(10_000 + random.nextInt(12_000), () -> failOver(false));
+            return;
+        }
         if (!isSecond && random.nextInt(4) == 0) {
             after(random.nextInt(3000), () -> {
                 // It could erase the evidence against a holder that was overtaken.

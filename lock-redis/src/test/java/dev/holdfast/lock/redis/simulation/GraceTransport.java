@@ -1,5 +1,6 @@
 package dev.holdfast.lock.redis.simulation;
 
+import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.internal.grace.GraceWait;
 import dev.holdfast.lock.internal.grace.KnownServers;
 import dev.holdfast.lock.internal.grace.KnownServers.Identity;
@@ -32,6 +33,8 @@ final class GraceTransport implements RedisTransport {
     private record Command(String what, BooleanSupplier skipsCheck, Body<?> body) {}
 
     private static final Command PROBE = new Command("probe", () -> false, (epoch, grants) -> "known");
+
+    private static final List<String> REFUSED = List.of("NOREPLICAS");
 
     final ReclaimingStore view;
 
@@ -82,9 +85,13 @@ final class GraceTransport implements RedisTransport {
         String listed = isProbe || args.size() == 3 ? args.get(0) : null;
         CompletableFuture<List<String>> reply = new CompletableFuture<>();
         client.link
-                .send((listed == null ? "unchecked " : "") + command.what, () -> execute(command, listed))
+                .send(
+                        (listed == null ? "unchecked " : "") + command.what,
+                        () -> execute(command, listed, !keys.isEmpty()))
                 .whenComplete((fields, failure) -> {
                     if (failure != null) reply.completeExceptionally(failure);
+                    else if (fields.equals(REFUSED))
+                        reply.completeExceptionally(BackendUnavailableException.transientFailure("NOREPLICAS", null));
                     else reply.complete(numbered(fields, args));
                     checkKnownServer();
                 });
@@ -97,23 +104,32 @@ final class GraceTransport implements RedisTransport {
         return reply;
     }
 
-    private List<String> execute(Command command, String listed) {
+    private List<String> execute(Command command, String listed, boolean hasKeys) {
         if (listed == null || command.skipsCheck.getAsBoolean()) return runBody(command, 0, true);
         Identity server = run.server.identity();
-        if (!listed.startsWith(server.id() + "=")) return report(server);
+        if (!listed.startsWith(server.id() + "=")) return report(server, hasKeys);
         String entry = listed.substring(server.id().length() + 1).strip();
         if (entry.isEmpty()) return List.of("grace", server.id());
         return runBody(command, Integer.parseInt(entry.replace("!", "")), !entry.endsWith("!"));
     }
 
     private List<String> runBody(Command command, int epoch, boolean grants) {
+        if (!command.equals(PROBE) && refusesWrite()) return REFUSED;
         return List.of(String.valueOf(command.body.run(epoch, grants)));
     }
 
-    private static List<String> report(Identity server) {
+    private boolean refusesWrite() {
+        if (run.server.hasAcceptedWritesFor(0)) return false;
+        run.record(GraceEvent.WRITE_REFUSED);
+        return true;
+    }
+
+    private List<String> report(Identity server, boolean hasKeys) {
+        if (hasKeys && refusesWrite()) return REFUSED;
+        String writes = !hasKeys && run.server.requiresReplicas() ? "LIMITED" : "YES";
         String uptime = Long.toString(server.uptime().toSeconds());
         return List.of(
-                "grace", server.id(), server.runId(), "", server.history().name(), uptime, "1", "YES", "", "");
+                "grace", server.id(), server.runId(), "", server.history().name(), uptime, "1", writes, "", "");
     }
 
     private void checkKnownServer() {
