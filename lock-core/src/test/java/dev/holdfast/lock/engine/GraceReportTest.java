@@ -6,25 +6,39 @@ import dev.holdfast.lock.EngineAccess;
 import dev.holdfast.lock.LockListener;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.internal.grace.GracePolicy;
+import dev.holdfast.lock.internal.grace.KnownServers;
+import dev.holdfast.lock.internal.grace.KnownServers.History;
+import dev.holdfast.lock.internal.grace.KnownServers.Identity;
 import dev.holdfast.lock.internal.grace.ReclaimingStore.Outcome;
+import dev.holdfast.lock.internal.grace.Shard;
 import dev.holdfast.lock.memory.InMemoryLeaseStore;
 import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.lock.testing.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GraceReportTest {
 
     private static final Duration PERIOD = GracePolicy.DEFAULT.period();
+
+    private static final String NAME = "a";
+
+    /** In another slot; see {@link PausingStore#slotOf}. */
+    private static final String OTHER = "bb";
 
     private record Counts(int reclaimed, int lost, int replaced) {}
 
     private final VirtualTime time = new VirtualTime();
     private final Logs logs = Logs.of("dev.holdfast.lock");
     private final List<Counts> reported = new ArrayList<>();
+    private PausingStore store;
 
     @AfterEach
     void stopListening() {
@@ -33,7 +47,13 @@ class GraceReportTest {
 
     /** The report of a client that has just found a promoted replica. */
     private GraceReport afterPromotion(GracePolicy policy) {
-        PausingStore store = new PausingStore(new InMemoryLeaseStore(time), policy, time);
+        GraceReport report = open(policy);
+        store.promote();
+        return report;
+    }
+
+    private GraceReport open(GracePolicy policy) {
+        store = new PausingStore(new InMemoryLeaseStore(time), policy, time);
         Locks locks = Locks.builder(store)
                 .time(time)
                 .callbacks(Runnable::run)
@@ -44,13 +64,12 @@ class GraceReportTest {
                     }
                 })
                 .build();
-        store.promote();
         return EngineAccess.client(locks).services.grace.report;
     }
 
     @Test
     void byDefaultALosslessFailoverIsLoggedAtInfoAndReachesNoListener() {
-        afterPromotion(GracePolicy.DEFAULT).count(Outcome.HELD);
+        afterPromotion(GracePolicy.DEFAULT).count(NAME, Outcome.HELD);
         time.advance(PERIOD);
         assertThat(logs.messages()).singleElement().asString().contains("no lease of this client was missing");
         assertThat(logs.warnings()).isEmpty();
@@ -69,7 +88,7 @@ class GraceReportTest {
     void reclaimsAndLossesMakeOneWarningWhenThePeriodEnds() {
         GraceReport report = afterPromotion(GracePolicy.DEFAULT);
         List.of(Outcome.RECLAIMED, Outcome.RECLAIMED, Outcome.REPLACED, Outcome.LOST, Outcome.LOST, Outcome.HELD)
-                .forEach(report::count);
+                .forEach(outcome -> report.count(NAME, outcome));
         time.advance(PERIOD.minusMillis(1));
         assertThat(reported).isEmpty();
         time.advance(PERIOD.multipliedBy(3));
@@ -81,7 +100,7 @@ class GraceReportTest {
     void aReclaimAfterTheReportGetsAWarningOfItsOwn() {
         GraceReport report = afterPromotion(GracePolicy.DEFAULT);
         time.advance(PERIOD.multipliedBy(2));
-        report.count(Outcome.RECLAIMED);
+        report.count(NAME, Outcome.RECLAIMED);
         time.advance(PERIOD);
         assertThat(logs.warnings()).singleElement().asString().contains("1 reclaimed, 0 lost");
         assertThat(reported).containsExactly(new Counts(1, 0, 0));
@@ -91,7 +110,7 @@ class GraceReportTest {
     void aLossAfterTheReportIsNotBlamedOnTheFailover() {
         GraceReport report = afterPromotion(GracePolicy.DEFAULT);
         time.advance(PERIOD.multipliedBy(2));
-        report.count(Outcome.LOST);
+        report.count(NAME, Outcome.LOST);
         time.advance(PERIOD);
         assertThat(logs.warnings()).isEmpty();
         assertThat(reported).isEmpty();
@@ -100,12 +119,70 @@ class GraceReportTest {
     @Test
     void aSecondFailoverReportsTheFirstAtOnce() {
         GraceReport report = afterPromotion(GracePolicy.DEFAULT);
-        report.count(Outcome.RECLAIMED);
-        report.serverChanged();
+        report.count(NAME, Outcome.RECLAIMED);
+        store.promote();
         time.settle();
         assertThat(reported).containsExactly(new Counts(1, 0, 0));
-        report.count(Outcome.LOST);
+        report.count(NAME, Outcome.LOST);
         time.advance(PERIOD);
         assertThat(reported).containsExactly(new Counts(1, 0, 0), new Counts(0, 1, 0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theReportWaitsUntilTheServerAcceptsWritesAndTheWaitHasEnded(boolean isDefault) {
+        GraceReport report = open(isDefault ? GracePolicy.DEFAULT : GracePolicy.explicit(PERIOD));
+        find("former", NAME, History.NONE, true);
+        find("promoted", NAME, History.REPLICA, false);
+        time.advance(Duration.ofHours(1));
+        find("promoted", NAME, History.REPLICA, true);
+        time.advance(PERIOD.minusMillis(1));
+        report.count(NAME, Outcome.RECLAIMED);
+        assertThat(logs.messages()).isEmpty();
+        time.advance(Duration.ofMillis(1));
+        assertThat(reported).containsExactly(new Counts(1, 0, 0));
+        time.advance(Duration.ofHours(1));
+        assertThat(logs.messages()).hasSize(1);
+    }
+
+    @Test
+    void shardsThatFailOverTogetherAreEachReportedWithTheirOwnLeases() {
+        GraceReport report = open(GracePolicy.DEFAULT);
+        for (String name : List.of(NAME, OTHER)) find("former " + name, name, History.NONE, true);
+        find("first", NAME, History.REPLICA, true);
+        time.advance(Duration.ofSeconds(1));
+        find("second", OTHER, History.REPLICA, true);
+        report.count(NAME, Outcome.RECLAIMED);
+        report.count(OTHER, Outcome.LOST);
+        time.advance(PERIOD.minusSeconds(1));
+        assertThat(reported).containsExactly(new Counts(1, 0, 0));
+        time.advance(Duration.ofSeconds(1));
+        assertThat(reported).containsExactly(new Counts(1, 0, 0), new Counts(0, 1, 0));
+        assertThat(logs.messages()).hasSize(2);
+    }
+
+    @Test
+    void aServerThatIsReplacedBeforeItsWaitIsReportedWithoutAClaimAboutLeases() {
+        GraceReport report = open(GracePolicy.DEFAULT);
+        for (String name : List.of(NAME, OTHER)) find("former " + name, name, History.NONE, true);
+        find("promoted", NAME, History.REPLICA, false);
+        report.count(OTHER, Outcome.LOST);
+        find("restarted", NAME, History.NONE, true);
+        time.advance(Duration.ofHours(1));
+        assertThat(logs.messages()).singleElement().asString().contains("found another primary");
+        assertThat(reported).isEmpty();
+    }
+
+    /** Finds a cluster node that has the slot of this name. */
+    private void find(String node, String name, History history, boolean isServing) {
+        BitSet slots = new BitSet();
+        slots.set(store.slotOf(name));
+        KnownServers servers = store.servers();
+        Identity identity = new Identity(node, "run of " + node, node, history, Duration.ofDays(1), true);
+        servers.found(
+                identity,
+                new Shard(slots, Set.of("former " + NAME, "former " + OTHER, "promoted", node)),
+                isServing,
+                servers.snapshot());
     }
 }

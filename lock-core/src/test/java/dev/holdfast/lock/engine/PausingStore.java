@@ -130,9 +130,10 @@ final class PausingStore implements ReclaimingStore {
         return false;
     }
 
+    /** For tests that report cluster nodes to the known servers. */
     @Override
     public int slotOf(String name) {
-        return 0;
+        return name.length();
     }
 
     @Override

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.engine.Servers;
+import dev.holdfast.lock.internal.grace.GracePolicy;
 import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.testing.ClientLibrary;
 import dev.holdfast.redis.testing.ClusterServers;
@@ -17,6 +19,7 @@ import dev.holdfast.redis.testing.RedisServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -123,8 +126,7 @@ class ClusterGraceTest extends GraceFixture {
     @Test
     void byDefaultAShardWithoutReplicasIsProbedOnlyIfNoRenewalHasShownThatLately() throws Exception {
         cluster.addReplica(primary);
-        RecordingTransport recording = new RecordingTransport(
-                opened(ClientLibrary.chosen().openCluster(cluster.uri())).transport());
+        RecordingTransport recording = recording(cluster.uri());
         Locks locks = ready(withoutSetting(recording));
         stopClock();
         String other = nameElsewhere();
@@ -162,11 +164,77 @@ class ClusterGraceTest extends GraceFixture {
         cluster.kill(primary);
     }
 
+    @Test
+    void withoutClusterInfoOnlyThePromotedShardStaysCheckedAndItsFirstCallPauses() throws Exception {
+        RedisServer replica = cluster.addReplica(primary);
+        for (RedisServer node : cluster.servers())
+            node.command("ACL", "SETUSER", "app", "on", ">secret", "~*", "&*", "+@all", "-cluster|info");
+        Locks locks = ready(withoutSetting(recording(cluster.uri().replace("//", "//app:secret@"))));
+        String other = nameElsewhere();
+        RedisServer otherShard = cluster.primaryOf(Keys.of(other, "lock"));
+        stopClock();
+        // The lease keeps the client's topology current.
+        LockLease lease = locks.lock(other, LONG).acquire();
+        replica.command("CLUSTER", "FAILOVER", "TAKEOVER");
+        tickUntil(() -> Servers.of(locks).epoch() == 1);
+        lease.release();
+        until(() -> {
+            skip(Duration.ofSeconds(1));
+            locks.lock(other).acquire().release();
+            return !Servers.of(locks).isInDoubt();
+        });
+
+        skip(Duration.ofHours(1));
+        otherShard.command("CONFIG", "RESETSTAT");
+        for (int i = 0; i < 10; i++) locks.lock(other).acquire().release();
+        assertThat(otherShard.command("INFO", "commandstats")).doesNotContainPattern("cmdstat_info:calls=\\d\\d");
+
+        CompletableFuture<LockLease> first = locks.lock(NAME).acquireAsync().toCompletableFuture();
+        tickUntil(() -> Servers.waits(locks));
+        assertThat(first).isNotDone();
+        skip(GracePolicy.DEFAULT.period());
+        first.get().release();
+    }
+
+    /** The transport refreshes the topology if a renewal is late. */
+    @Test
+    void onlyTheProbesOfAHolderAreMarkedAsRenewalsAndTheyReachEachShardThatHasALease() throws Exception {
+        RecordingTransport byDefault = recording(cluster.uri());
+        RecordingTransport explicit = recording(cluster.uri());
+        List<Locks> clients = List.of(ready(withoutSetting(byDefault)), client(explicit));
+        assertThat(Stream.of(byDefault, explicit).flatMap(ClusterGraceTest::probes))
+                .isNotEmpty()
+                .noneMatch(probe -> probe.script().isRenewal());
+
+        String other = nameElsewhere();
+        Lease many = clients.get(0)
+                .all(IntStream.range(0, 50)
+                        .mapToObj(i -> "many:" + i)
+                        .filter(name -> cluster.primaryOf(Keys.of(name, "lock")).equals(primary))
+                        .toList())
+                .withOptions(LONG)
+                .acquire();
+        Lease permit = clients.get(0).semaphore(other, 1).withOptions(LONG).acquire();
+        Lease lock = clients.get(1).lock(NAME, LONG).acquire();
+        until(() -> probedKeys(byDefault).contains(Keys.of(other, "permits"))
+                && probedKeys(byDefault).stream().anyMatch(key -> key.contains("many:"))
+                && probes(explicit).anyMatch(probe -> probe.script().isRenewal()));
+        assertThat(probes(byDefault).filter(probe -> !probe.keys().isEmpty()))
+                .allMatch(probe -> probe.script().isRenewal());
+        for (Lease lease : List.of(many, permit, lock)) lease.release();
+    }
+
+    private RecordingTransport recording(String uri) {
+        return new RecordingTransport(
+                opened(ClientLibrary.chosen().openCluster(uri)).transport());
+    }
+
+    private static Stream<RecordingTransport.Sent> probes(RecordingTransport recording) {
+        return recording.sent().stream().filter(sent -> sent.script().toString().equals("server_probe.lua"));
+    }
+
     private static List<String> probedKeys(RecordingTransport recording) {
-        return recording.sent().stream()
-                .filter(sent -> sent.script().toString().equals("server_probe.lua"))
-                .flatMap(sent -> sent.keys().stream())
-                .toList();
+        return probes(recording).flatMap(sent -> sent.keys().stream()).toList();
     }
 
     private Locks defaultClient() {

@@ -93,7 +93,7 @@ public final class KnownServers {
         return policy;
     }
 
-    /** Sets the task that runs after each new epoch. It must not block. */
+    /** Sets the task that runs after each change of the table, such as a new epoch or the start of a wait. It must not block. */
     public void onChange(Runnable task) {
         onChange = task;
     }
@@ -132,6 +132,16 @@ public final class KnownServers {
         Table current = table;
         for (Map.Entry<String, BitSet> node : current.slots.entrySet())
             if (node.getValue().get(slot)) return current.byNode.get(node.getKey());
+        return null;
+    }
+
+    /** {@return the server that has begun this epoch; null if it was replaced, or has lost its slots before it accepted a write} */
+    public @Nullable Server serverOfEpoch(int epoch) {
+        Table current = table;
+        for (Server server : current.byNode.values()) {
+            BitSet owned = current.slots.get(server.identity.node);
+            if (server.epoch == epoch) return server.isServing || (owned != null && !owned.isEmpty()) ? server : null;
+        }
         return null;
     }
 
@@ -211,7 +221,7 @@ public final class KnownServers {
             Server known = table.byNode.get(identity.node);
             // A late reply may come from the known server's predecessor.
             if (!isEnabled() || !Objects.equals(known, sentWith.get(identity.node))) return false;
-            int before = table.epoch;
+            Table before = table;
             if (identity.runId.chars().allMatch(digit -> digit == '0'))
                 disable(
                         "Redis does not show its run_id to scripts (that needs +info, and some hosted services refuse it)");
@@ -220,7 +230,7 @@ public final class KnownServers {
             else if (known != null && proxy.detects(known.identity, identity, time.nanos()))
                 disable("the run_id of Redis keeps changing on one connection, as behind a sharding proxy");
             else put(serverAfter(known, identity, shard, isServing), shard);
-            hasChanged = table.epoch != before;
+            hasChanged = !table.equals(before);
         } finally {
             mutex.unlock();
         }

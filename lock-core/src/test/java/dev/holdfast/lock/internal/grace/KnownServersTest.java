@@ -248,6 +248,34 @@ class KnownServersTest {
     }
 
     @Test
+    void aServerThatHasAcceptedNoWriteOutlastsTheDoubtAndItsPauseRaisesAnother() {
+        useDefault();
+        find("a", History.NONE, LONG_AGO);
+        Identity promoted = new Identity("b", "b", "", History.REPLICA, LONG_AGO, true);
+        servers.found(promoted, Shard.NONE, false, servers.snapshot());
+        time.advance(LONG_AGO);
+        servers.beginProbes().run();
+        assertThat(servers.isInDoubt()).isFalse();
+        assertThat(servers.unservedSlots().cardinality()).isEqualTo(16_384);
+
+        servers.found(promoted, Shard.NONE, true, servers.snapshot());
+        servers.beginProbes().run();
+        assertThat(servers.unservedSlots().isEmpty()).isTrue();
+        assertThat(servers.isInDoubt()).isTrue();
+        assertThat(waitAt("b")).isEqualTo(PAUSE);
+    }
+
+    @Test
+    void byDefaultARestartedServerThatRefusesWritesStartsNoPauseLater() {
+        useDefault();
+        find("a", History.NONE, LONG_AGO);
+        servers.found(identity("b"), Shard.NONE, false, servers.snapshot());
+        assertThat(servers.unservedSlots().isEmpty()).isTrue();
+        find("b");
+        assertThat(waitAt("b")).isZero();
+    }
+
+    @Test
     void anExplicitPeriodIsAlwaysInDoubtAndItsWaitIsNoPause() {
         find("a", History.NONE, LONG_AGO);
         servers.beginProbes().run();
