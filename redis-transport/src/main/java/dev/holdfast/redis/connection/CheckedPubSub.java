@@ -198,7 +198,8 @@ public final class CheckedPubSub implements PubSubConnection {
     private Echo send(String channel) {
         Echo echo = new Echo();
         latest = echo;
-        commands.run("EVAL", SCRIPT, List.of(), List.of(channel, echo.text)).whenComplete(echo::answered);
+        commands.command(CommandConnection.script("EVAL", SCRIPT, List.of(), List.of(channel, echo.text)))
+                .whenComplete(echo::answered);
         return echo;
     }
 

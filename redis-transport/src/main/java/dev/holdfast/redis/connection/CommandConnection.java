@@ -1,5 +1,7 @@
 package dev.holdfast.redis.connection;
 
+import dev.holdfast.redis.Script;
+import dev.holdfast.redis.internal.ScriptAccess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,29 +17,34 @@ import java.util.concurrent.Executor;
 public interface CommandConnection {
 
     /**
-     * Runs a script.
+     * The parts of a command that runs a script.
      *
      * @param command {@code EVALSHA} or {@code EVAL}
-     * @param script the digest for {@code EVALSHA}, the text for {@code EVAL}
+     * @param body the digest for {@code EVALSHA}, the text for {@code EVAL}
      */
-    default CompletionStage<List<String>> run(String command, String script, List<String> keys, List<String> args) {
-        return run(command, script, keys, args, false);
-    }
-
-    /** As the other {@code run}; for {@code untimed} see {@link #command(List, boolean)}. */
-    default CompletionStage<List<String>> run(
-            String command, String script, List<String> keys, List<String> args, boolean untimed) {
+    static List<String> script(String command, String body, List<String> keys, List<String> args) {
         List<String> parts = new ArrayList<>(3 + keys.size() + args.size());
         parts.add(command);
-        parts.add(script);
+        parts.add(body);
         parts.add(Integer.toString(keys.size()));
         parts.addAll(keys);
         parts.addAll(args);
-        return command(parts, untimed);
+        return parts;
     }
 
     /**
-     * Sends any command.
+     * Runs a caller's script; the other parameters are those of {@link #script}. Upkeep other than a renewal releases or settles
+     * what its owner holds, which is welcome however late it runs.
+     */
+    default CompletionStage<List<String>> run(
+            Script script, String command, String body, List<String> keys, List<String> args) {
+        List<String> parts = script(command, body, keys, args);
+        boolean mayRunLate = ScriptAccess.isReadOnly(script) || (script.isUpkeep() && !script.isRenewal());
+        return mayRunLate ? command(parts, script.isRenewal()) : write(parts, script.isRenewal());
+    }
+
+    /**
+     * Sends a command that does no harm if it runs late: a query or a release.
      *
      * @param parts the command's name and its arguments
      */
@@ -53,8 +60,13 @@ public interface CommandConnection {
         return command(parts);
     }
 
+    /** As {@link #command(List, boolean)}, for a command that must not run after its connection was {@linkplain #close closed}. */
+    default CompletionStage<List<String>> write(List<String> parts, boolean untimed) {
+        return command(parts, untimed);
+    }
+
     /**
-     * Sends a command and {@code PING text}, in one write. The reply is the command's with the text behind it, which shows
+     * Sends a {@linkplain #write write} and {@code PING text} together. The reply is the command's with the text behind it, which shows
      * that it is the reply to this command and no other.
      *
      * @return fails with an unknown outcome if the server refuses the {@code PING}; the cause is an {@link
@@ -89,9 +101,12 @@ public interface CommandConnection {
     /** Whether the connection is open and not silent, as far as this client knows. */
     boolean isUp();
 
-    /** Drops the connection, which then reconnects. Commands in flight fail with an unknown outcome. */
+    /**
+     * Aborts the socket ({@code SO_LINGER} 0), and reconnects. Commands in flight fail with an unknown outcome. After an orderly
+     * close the kernel would retransmit them for minutes, and they could undo what a later connection has written.
+     */
     void drop();
 
-    /** Closes the connection permanently. Idempotent. */
+    /** Closes the connection permanently, and aborts its socket if a {@linkplain #write write} has no reply. Idempotent. */
     void close();
 }

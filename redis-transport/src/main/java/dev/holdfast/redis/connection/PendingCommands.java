@@ -46,6 +46,7 @@ public final class PendingCommands {
     private final AtomicBoolean timerRunning = new AtomicBoolean();
     private final SilenceWatch silence;
     private volatile boolean dropRequested;
+    private volatile boolean closed;
     private volatile String server = "Redis";
 
     /** Whether a reply belonged to another request. From then on no reply counts until the connection is replaced. */
@@ -95,12 +96,17 @@ public final class PendingCommands {
      * @param parts the command's name and its arguments
      * @param ping the text of a {@code PING} that is sent right behind the command; null if there is none
      * @param untimed see {@link CommandConnection#command(List, boolean)}
+     * @param write see {@link CommandConnection#write}
      * @param onFailure called when the command fails, to cancel it in the client library
      */
     public Command begin(
-            List<String> parts, @Nullable String ping, boolean untimed, Consumer<RuntimeException> onFailure) {
+            List<String> parts,
+            @Nullable String ping,
+            boolean untimed,
+            boolean write,
+            Consumer<RuntimeException> onFailure) {
         String last = ping != null ? ping : parts.get(parts.size() - 1);
-        Command command = new Command(parts, ping, RequestTags.isTag(last) ? last : null, untimed, onFailure);
+        Command command = new Command(parts, ping, RequestTags.isTag(last) ? last : null, untimed, write, onFailure);
         silence.sending(parts);
         pending.add(command);
         if (!timerRunning.get() && timerRunning.compareAndSet(false, true)) scheduleTimer();
@@ -110,6 +116,16 @@ public final class PendingCommands {
     /** Whether replies are overdue and none arrives. Only untimed commands are to be sent then. */
     public boolean isSilent() {
         return silence.isSilent();
+    }
+
+    /** The connection is about to be closed permanently. */
+    public void close() {
+        closed = true;
+    }
+
+    /** Whether {@linkplain Command#mayRunLate all commands} without a reply may run late, including those that have timed out. */
+    public boolean mayRunLate() {
+        return pending.stream().allMatch(Command::mayRunLate);
     }
 
     /** The outcome of a command for which there is no connection. */
@@ -222,6 +238,7 @@ public final class PendingCommands {
         private final @Nullable String tag;
 
         private final boolean untimed;
+        private final boolean write;
         private final boolean urgent;
         private final boolean large;
         private final Consumer<RuntimeException> onFailure;
@@ -238,10 +255,12 @@ public final class PendingCommands {
                 @Nullable String ping,
                 @Nullable String tag,
                 boolean untimed,
+                boolean write,
                 Consumer<RuntimeException> onFailure) {
             this.ping = ping;
             this.tag = tag;
             this.untimed = untimed;
+            this.write = write;
             this.urgent = untimed && !SilenceWatch.yieldsToTransfers(parts);
             this.large = SilenceWatch.isLarge(parts);
             this.onFailure = onFailure;
@@ -250,6 +269,11 @@ public final class PendingCommands {
         /** Completes with the server's reply as a flat list of text, or fails with an exception of this library. */
         public CompletableFuture<List<String>> outcome() {
             return outcome;
+        }
+
+        /** Whether the kernel may still deliver this command after its socket was closed. Never if the connection reconnects. */
+        public boolean mayRunLate() {
+            return closed && !write;
         }
 
         private long elapsedNanos() {

@@ -114,7 +114,9 @@ final class ReplicationWaitQueue {
         for (Entry entry : batch) {
             if (entry.call.asking()) connection.command(List.of("ASKING"));
             replies.add(connection
-                    .run("EVAL", entry.call.script(), entry.call.keys(), entry.call.args())
+                    .write(
+                            CommandConnection.script("EVAL", entry.call.script(), entry.call.keys(), entry.call.args()),
+                            false)
                     .toCompletableFuture());
         }
         CompletableFuture<List<String>> waitReply =

@@ -102,13 +102,13 @@ public final class ServerTransport implements RedisTransport {
     public CompletionStage<List<String>> evalsha(Script script, List<String> keys, List<String> args) {
         List<String> command = script.command(keys, args);
         Supplier<CompletionStage<List<String>>> whole =
-                () -> connection.run("EVALSHA", script.digest(traits), keys, args, script.isRenewal());
+                () -> connection.run(script, "EVALSHA", script.digest(traits), keys, args);
         return toPrimary(script, command == null ? whole : () -> shortcuts.run(command, args, whole));
     }
 
     @Override
     public CompletionStage<List<String>> eval(Script script, List<String> keys, List<String> args) {
-        return toPrimary(script, () -> connection.run("EVAL", script.text(traits), keys, args, script.isRenewal()));
+        return toPrimary(script, () -> connection.run(script, "EVAL", script.text(traits), keys, args));
     }
 
     @Override

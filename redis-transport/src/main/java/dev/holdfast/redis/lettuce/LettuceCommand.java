@@ -36,11 +36,16 @@ final class LettuceCommand extends Command<String, String, List<String>> {
      * @param parts the command's name and its arguments
      * @param ping the text of a {@code PING} behind it; null if there is none
      */
-    LettuceCommand(List<String> parts, @Nullable String ping, boolean untimed, PendingCommands pendingCommands) {
+    LettuceCommand(
+            List<String> parts,
+            @Nullable String ping,
+            boolean untimed,
+            boolean write,
+            PendingCommands pendingCommands) {
         super(new Name(parts.get(0)), new FlatReply());
         this.parts = parts;
         this.ping = ping == null ? null : new Ping(ping);
-        this.pending = pendingCommands.begin(parts, ping, untimed, super::completeExceptionally);
+        this.pending = pendingCommands.begin(parts, ping, untimed, write, super::completeExceptionally);
     }
 
     PendingCommands.Command pending() {

@@ -52,23 +52,29 @@ final class LettuceConnection implements CommandConnection {
 
     @Override
     public CompletionStage<List<String>> command(List<String> parts) {
-        return send(parts, null, false);
+        return command(parts, false);
     }
 
     @Override
     public CompletionStage<List<String>> command(List<String> parts, boolean untimed) {
-        return send(parts, null, untimed);
+        return send(parts, null, untimed, false);
+    }
+
+    @Override
+    public CompletionStage<List<String>> write(List<String> parts, boolean untimed) {
+        return send(parts, null, untimed, true);
     }
 
     @Override
     public CompletionStage<List<String>> commandThenPing(List<String> parts, String text) {
-        return send(parts, text, false);
+        return send(parts, text, false, true);
     }
 
-    private CompletionStage<List<String>> send(List<String> parts, @Nullable String ping, boolean untimed) {
+    private CompletionStage<List<String>> send(
+            List<String> parts, @Nullable String ping, boolean untimed, boolean write) {
         if (closed.get() || !connection.isOpen() || (!untimed && pendingCommands.isSilent()))
             return pendingCommands.notSent(this, closed.get());
-        LettuceCommand command = new LettuceCommand(parts, ping, untimed, pendingCommands);
+        LettuceCommand command = new LettuceCommand(parts, ping, untimed, write, pendingCommands);
         if (eventLoop == null)
             command.pending().outcome().thenRun(() -> eventLoop = ThreadExecutorMap.currentExecutor());
         try {
@@ -106,7 +112,9 @@ final class LettuceConnection implements CommandConnection {
 
     @Override
     public void close() {
-        if (closed.compareAndSet(false, true)) Sockets.close(connection);
+        if (!closed.compareAndSet(false, true)) return;
+        pendingCommands.close();
+        Sockets.close(connection);
     }
 
     private final class Breaks implements RedisConnectionStateListener {

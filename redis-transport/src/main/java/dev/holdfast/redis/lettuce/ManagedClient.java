@@ -74,6 +74,7 @@ final class ManagedClient {
 
     private static void addHandlers(Channel channel) {
         HelloFallback.addTo(channel);
+        AbortOnClose.addTo(channel);
         // Ahead of TLS, so that a batch becomes one record.
         channel.pipeline().addLast(new FlushBatching());
     }

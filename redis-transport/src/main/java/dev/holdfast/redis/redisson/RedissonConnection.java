@@ -6,6 +6,8 @@ import dev.holdfast.redis.connection.CommandConnection;
 import dev.holdfast.redis.connection.ConnectAttempt;
 import dev.holdfast.redis.connection.FlatReply;
 import dev.holdfast.redis.connection.PendingCommands;
+import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +48,8 @@ final class RedissonConnection implements CommandConnection {
     }
 
     private void onOpened(RedisConnection opened) {
+        // From the start, because Redisson closes the socket itself if its own PING gets no reply.
+        abortOnClose(opened, true);
         RedisURI uri = opened.getRedisClient().getConfig().getAddress();
         pendingCommands.connectedTo(uri.getHost() + ":" + uri.getPort());
         whenReopened.run();
@@ -68,11 +72,21 @@ final class RedissonConnection implements CommandConnection {
 
     @Override
     public CompletionStage<List<String>> command(List<String> parts, boolean untimed) {
+        return send(parts, untimed, false);
+    }
+
+    @Override
+    public CompletionStage<List<String>> write(List<String> parts, boolean untimed) {
+        return send(parts, untimed, true);
+    }
+
+    private CompletionStage<List<String>> send(List<String> parts, boolean untimed, boolean write) {
         RedisConnection connection = reconnecting.current();
         if (closed || connection == null || (!untimed && pendingCommands.isSilent()))
             return pendingCommands.notSent(this, closed);
         CompletableFuture<Object> answer = new CompletableFuture<>();
-        PendingCommands.Command pending = pendingCommands.begin(parts, null, untimed, answer::completeExceptionally);
+        PendingCommands.Command pending =
+                pendingCommands.begin(parts, null, untimed, write, answer::completeExceptionally);
         answer.whenComplete((reply, failure) -> onReply(pending, reply, failure));
         CommandData<Object, Object> data = new CommandData<>(
                 answer,
@@ -123,7 +137,18 @@ final class RedissonConnection implements CommandConnection {
     @Override
     public void close() {
         closed = true;
+        pendingCommands.close();
+        RedisConnection connection = reconnecting.current();
+        if (connection != null && pendingCommands.mayRunLate()) abortOnClose(connection, false);
         reconnecting.close();
+    }
+
+    private static void abortOnClose(RedisConnection connection, boolean abort) {
+        try {
+            connection.getChannel().config().setOption(ChannelOption.SO_LINGER, abort ? 0 : -1);
+        } catch (ChannelException e) {
+            // The socket is closed already.
+        }
     }
 
     private void onBroken() {

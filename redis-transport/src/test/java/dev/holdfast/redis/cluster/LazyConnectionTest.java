@@ -83,11 +83,6 @@ class LazyConnectionTest {
         private boolean closed;
 
         @Override
-        public CompletionStage<List<String>> run(String command, String script, List<String> keys, List<String> args) {
-            throw new AssertionError();
-        }
-
-        @Override
         public CompletionStage<List<String>> command(List<String> parts) {
             sent.add(parts);
             return CompletableFuture.completedFuture(parts);

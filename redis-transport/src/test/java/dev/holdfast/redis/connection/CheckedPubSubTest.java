@@ -63,8 +63,7 @@ class CheckedPubSubTest {
         private CompletableFuture<List<String>> refusal = new CompletableFuture<>();
         private Runnable reopened = () -> {};
 
-        @Override
-        public CompletionStage<List<String>> run(String command, String script, List<String> keys, List<String> args) {
+        private CompletionStage<List<String>> publish(List<String> args) {
             sent++;
             if (refusal.isDone()) return refusal;
             if (messages.server.equals(serverOfCommands)) messages.receive(args.get(1));
@@ -74,6 +73,7 @@ class CheckedPubSubTest {
 
         @Override
         public CompletionStage<List<String>> command(List<String> parts) {
+            if (parts.get(0).equals("EVAL")) return publish(parts.subList(3, parts.size()));
             return CompletableFuture.completedFuture(List.of("maxmemory_policy:noeviction", "run_id:" + runId));
         }
 

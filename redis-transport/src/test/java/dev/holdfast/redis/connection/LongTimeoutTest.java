@@ -126,7 +126,10 @@ class LongTimeoutTest {
     void aRenewalOrItsRoleCheckBehindALargeRequestFindsADeadConnection(String command) {
         var unused = connection.command(LARGE);
         passWithAnsweredProbes(10);
-        connection.pending.begin(List.of(command), null, true, failure -> {}).markSent();
+        connection
+                .pending
+                .begin(List.of(command), null, true, false, failure -> {})
+                .markSent();
         passWithAnsweredProbes(2);
         assertThat(connection.dropped).isFalse();
         passWithAnsweredProbes(2);
@@ -195,7 +198,7 @@ class LongTimeoutTest {
 
         @Override
         public CompletionStage<List<String>> command(List<String> parts, boolean untimed) {
-            PendingCommands.Command command = pending.begin(parts, null, untimed, failure -> {});
+            PendingCommands.Command command = pending.begin(parts, null, untimed, false, failure -> {});
             command.markSent();
             sent.add(command);
             return command.outcome();

@@ -29,7 +29,7 @@ class PendingCommandsTest {
 
     private PendingCommands.Command sent(String tag) {
         PendingCommands.Command command =
-                commands.begin(List.of("EVALSHA", "1f", "0", tag), null, false, failure -> {});
+                commands.begin(List.of("EVALSHA", "1f", "0", tag), null, false, false, failure -> {});
         command.markSent();
         return command;
     }

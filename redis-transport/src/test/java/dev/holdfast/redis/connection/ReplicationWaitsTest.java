@@ -72,8 +72,8 @@ class ReplicationWaitsTest {
         }
 
         @Override
-        public CompletionStage<List<String>> run(String command, String script, List<String> keys, List<String> args) {
-            return send(command + " " + script);
+        public CompletionStage<List<String>> write(List<String> parts, boolean untimed) {
+            return send(parts.get(0) + " " + parts.get(1));
         }
 
         @Override

@@ -140,6 +140,6 @@ class LettuceCommandTest {
     private static LettuceCommand command(List<String> arguments, PendingCommands pendingCommands) {
         List<String> parts = new ArrayList<>(arguments);
         parts.add(0, "EVALSHA");
-        return new LettuceCommand(parts, null, false, pendingCommands);
+        return new LettuceCommand(parts, null, false, false, pendingCommands);
     }
 }

@@ -230,7 +230,7 @@ public final class FakeNetwork implements Connector {
         public CompletionStage<List<String>> command(List<String> parts, boolean untimed) {
             if (closed) return pending.notSent(this, true);
             if (link.refusing || (!untimed && pending.isSilent())) return CompletableFuture.failedFuture(refused());
-            PendingCommands.Command command = pending.begin(parts, null, untimed, failure -> {});
+            PendingCommands.Command command = pending.begin(parts, null, untimed, false, failure -> {});
             command.markSent();
             int sentOn = socket;
             long oneWay = link.roundTrip.toNanos() / 2;

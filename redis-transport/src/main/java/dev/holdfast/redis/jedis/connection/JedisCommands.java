@@ -75,25 +75,31 @@ final class JedisCommands implements CommandConnection, ReconnectingWire.Reader 
 
     @Override
     public CompletionStage<List<String>> command(List<String> parts) {
-        return send(parts, null, false);
+        return command(parts, false);
     }
 
     @Override
     public CompletionStage<List<String>> command(List<String> parts, boolean untimed) {
-        return send(parts, null, untimed);
+        return send(parts, null, untimed, false);
+    }
+
+    @Override
+    public CompletionStage<List<String>> write(List<String> parts, boolean untimed) {
+        return send(parts, null, untimed, true);
     }
 
     @Override
     public CompletionStage<List<String>> commandThenPing(List<String> parts, String text) {
-        return send(parts, text, false);
+        return send(parts, text, false, true);
     }
 
     /** @param ping the text of the {@code PING} behind the command; null if there is none */
-    private CompletionStage<List<String>> send(List<String> parts, @Nullable String ping, boolean untimed) {
+    private CompletionStage<List<String>> send(
+            List<String> parts, @Nullable String ping, boolean untimed, boolean write) {
         if (wire.isClosed() || link == null || (!untimed && pendingCommands.isSilent()))
             return pendingCommands.notSent(this, wire.isClosed());
-        Request request =
-                new Request(Wire.encoded(parts), ping, pendingCommands.begin(parts, ping, untimed, failure -> {}));
+        Request request = new Request(
+                Wire.encoded(parts), ping, pendingCommands.begin(parts, ping, untimed, write, failure -> {}));
         outgoing.add(request);
         write();
         return request.command.outcome();
@@ -241,6 +247,10 @@ final class JedisCommands implements CommandConnection, ReconnectingWire.Reader 
 
     @Override
     public void close() {
+        pendingCommands.close();
+        Wire open = wire.current();
+        // Otherwise closing a TLS socket would wait for a writer that is blocked.
+        if (open != null && !writing.get() && pendingCommands.mayRunLate()) open.deliverAfterClose();
         wire.close();
     }
 

@@ -166,6 +166,15 @@ final class Wire extends Connection {
         }
     }
 
+    /** Lets the kernel deliver what was written after the socket is closed. By default Jedis aborts its sockets. */
+    void deliverAfterClose() {
+        try {
+            socket.setSoLinger(false, 0);
+        } catch (SocketException e) {
+            // The socket is closed already.
+        }
+    }
+
     /** Closes the socket at once, also while another thread reads or writes. */
     void cut() {
         try {
