@@ -19,8 +19,13 @@ public interface LeaseHolder {
     /** A clock that runs this much longer than the monotonic clock shows a suspension, not an adjustment. */
     Duration SUSPENSION = Duration.ofSeconds(2);
 
-    /** {@return whether a lease is held on a name that matches} Does not block. */
+    /** {@return whether a lease is held, or awaited near the front of a queue, on a name that matches} Does not block. */
     boolean holds(Predicate<String> names);
+
+    /** {@return whether any lease is held; waiting does not count} Does not block. */
+    default boolean holdsLease() {
+        return holds(name -> true);
+    }
 
     /** A heartbeat was answered, so whatever happened to the clocks until now came without a reconnect. Does not block. */
     default void heartbeat() {}
@@ -51,6 +56,11 @@ public interface LeaseHolder {
             @Override
             public boolean holds(Predicate<String> names) {
                 return holder.holds(names);
+            }
+
+            @Override
+            public boolean holdsLease() {
+                return holder.holdsLease();
             }
 
             @Override

@@ -272,6 +272,11 @@ public final class QuorumLeaseStore implements LeaseStore {
         }
 
         @Override
+        public boolean holdsLease() {
+            return LeaseHolder.of(listener).holdsLease();
+        }
+
+        @Override
         public void heartbeat() {
             LeaseHolder.of(listener).heartbeat();
         }

@@ -135,6 +135,11 @@ public final class Activity {
         return subscribers.stream().anyMatch(each -> each.holder.holds(names));
     }
 
+    /** Whether a subscriber holds any lease. Unlike in {@link #holds}, waiting does not count. */
+    boolean holdsLease() {
+        return subscribers.stream().anyMatch(each -> each.holder.holdsLease());
+    }
+
     /** Has the subscribers revalidate their leases. */
     void revalidate() {
         subscribers.forEach(each -> each.resumed.run());

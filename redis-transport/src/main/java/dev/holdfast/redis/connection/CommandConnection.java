@@ -93,6 +93,9 @@ public interface CommandConnection {
      */
     default void whenReopened(Runnable task) {}
 
+    /** Sets the supervisor, which is {@link Supervisor#NONE} at first. */
+    default void reportTo(Supervisor supervisor) {}
+
     /** See {@link dev.holdfast.redis.RedisTransport#writer()}. */
     default Optional<Executor> writer() {
         return Optional.empty();

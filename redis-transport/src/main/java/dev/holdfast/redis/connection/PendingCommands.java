@@ -48,6 +48,7 @@ public final class PendingCommands {
     private volatile boolean dropRequested;
     private volatile boolean closed;
     private volatile String server = "Redis";
+    private volatile Supervisor supervisor = Supervisor.NONE;
 
     /** Whether a reply belonged to another request. From then on no reply counts until the connection is replaced. */
     private volatile boolean outOfStep;
@@ -82,12 +83,17 @@ public final class PendingCommands {
         this.deliversReplies = deliversReplies;
         this.dropConnection = dropConnection;
         this.timers = new TimerQueue(time);
-        this.silence = new SilenceWatch(time, timeout, openAnother, this::dropSilent);
+        this.silence = new SilenceWatch(time, timeout, openAnother, this::dropSilent, () -> supervisor.holdsLease());
     }
 
     /** Sets the address that exceptions name. */
     public void connectedTo(String address) {
         server = "Redis at " + address;
+    }
+
+    /** See {@link CommandConnection#reportTo}. */
+    public void reportTo(Supervisor supervisor) {
+        this.supervisor = supervisor;
     }
 
     /**
@@ -143,6 +149,7 @@ public final class PendingCommands {
         for (Command command = pending.peek(); command != null; command = pending.peek()) command.fail(cause);
         outOfStep = false;
         silence.ended();
+        supervisor.broken();
     }
 
     private OutageDiagnosis outage() {

@@ -48,12 +48,12 @@ public final class ServerTransport implements RedisTransport {
 
     /** As the other constructor, for a transport that shares its activity with its successors after a failover. */
     public ServerTransport(
-            CommandConnection connection,
+            CommandConnection opened,
             PubSubConnection pubSub,
             ServerTraits traits,
             Activity activity,
             TimeSource time) {
-        this.connection = connection;
+        this.connection = new SupervisedConnection(opened, activity, time);
         this.pubSub = new CheckedPubSub(connection, pubSub, activity, time);
         this.traits = traits;
         this.shortcuts = new Shortcuts(connection);

@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -17,6 +19,8 @@ import java.util.function.Function;
  *
  * <p>A long command timeout must not delay this until leases expire, so an early probe starts after 3 s. Callers are still waiting
  * then and their commands are still accepted, so the early probe takes more care not to overtake a live connection.
+ *
+ * <p>One probe runs at a time, except that those of a client that holds a lease {@linkplain Supervisor overlap}.
  *
  * <p>On a slow link a probe also overtakes a large value. So while the oldest command is large, only an urgent command, such as
  * a lock's renewal, starts an early probe. Nothing does for one command timeout after an early drop, which may have cut off a
@@ -39,6 +43,8 @@ final class SilenceWatch {
     private final Duration timeout;
     private final Function<Duration, CompletionStage<CommandConnection>> openAnother;
     private final Runnable dropConnection;
+    private final BooleanSupplier holdsLease;
+    private final AtomicInteger runningProbes = new AtomicInteger();
 
     /** Whether a reply has arrived since the last check. A flag, so that replies do not read the clock. */
     private volatile boolean heard;
@@ -56,19 +62,22 @@ final class SilenceWatch {
     private volatile long retryUntil;
 
     private volatile boolean silent;
-    private volatile boolean probing;
+    private long lastProbe;
     private long nextProbe;
 
     SilenceWatch(
             TimeSource time,
             Duration timeout,
             Function<Duration, CompletionStage<CommandConnection>> openAnother,
-            Runnable dropConnection) {
+            Runnable dropConnection,
+            BooleanSupplier holdsLease) {
         this.time = time;
         this.timeout = timeout;
         this.openAnother = openAnother;
         this.dropConnection = dropConnection;
+        this.holdsLease = holdsLease;
         this.heardAt = time.nanos();
+        this.lastProbe = heardAt;
         this.nextProbe = heardAt;
         this.retryUntil = heardAt;
     }
@@ -125,13 +134,18 @@ final class SilenceWatch {
         boolean awaitsTransfer = now - retryUntil < 0 || (uploading && !urgentWaits);
         if (silence >= MAX_TIMEOUTS * timeout.toNanos()) {
             dropConnection.run();
-        } else if (silent && !probing && now - nextProbe >= 0) {
+        } else if (silent && mayProbe(now)) {
             nextProbe = now + timeout.toNanos() / 2;
             probe();
-        } else if (needsEarlyProbe(silence) && !awaitsTransfer && !probing && now - nextProbe >= 0) {
+        } else if (needsEarlyProbe(silence) && !awaitsTransfer && mayProbe(now)) {
             nextProbe = now + CommandTimeout.DEFAULT.toNanos() / 2;
             probeEarly();
         }
+    }
+
+    private boolean mayProbe(long now) {
+        return (runningProbes.get() == 0 && now - nextProbe >= 0)
+                || (now - lastProbe >= Supervisor.OVERLAP && holdsLease.getAsBoolean());
     }
 
     private boolean needsEarlyProbe(long silence) {
@@ -140,7 +154,9 @@ final class SilenceWatch {
 
     private void probe() {
         long silentSince = heardAt;
-        send(List.of("PING"), timeout.multipliedBy(MAX_TIMEOUTS), () -> {
+        // Only the first waits long for a slow link, so that few connections to a stalled server are open at a time.
+        Duration extraTimeout = runningProbes.get() == 0 ? timeout.multipliedBy(MAX_TIMEOUTS) : Duration.ZERO;
+        send(List.of("PING"), extraTimeout, () -> {
             if (isSilent() && heardAt == silentSince) dropConnection.run();
         });
     }
@@ -159,11 +175,12 @@ final class SilenceWatch {
 
     @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
     private void send(List<String> probe, Duration extraTimeout, Runnable onReply) {
-        probing = true;
+        lastProbe = time.nanos();
+        runningProbes.incrementAndGet();
         Futures.ask(() -> openAnother.apply(extraTimeout))
                 .thenCompose(other -> other.command(probe).whenComplete((reply, failure) -> other.close()))
                 .whenComplete((reply, failure) -> {
-                    probing = false;
+                    runningProbes.decrementAndGet();
                     if (failure == null || ServerProbe.isRefusal(failure)) onReply.run();
                 });
     }

@@ -10,8 +10,7 @@ import dev.holdfast.redis.connection.PubSubConnection;
 import dev.holdfast.redis.connection.ServerTransport;
 
 /** The connections to a server that has reported itself as a primary. */
-record PrimaryConnection(
-        Address address, CommandConnection connection, PubSubConnection pubSub, ServerTransport transport) {
+record PrimaryConnection(Address address, ServerTransport transport) {
 
     PrimaryConnection(
             Address address,
@@ -20,11 +19,11 @@ record PrimaryConnection(
             ServerTraits traits,
             Activity activity,
             TimeSource time) {
-        this(address, connection, new ServerTransport(connection, pubSub, traits, activity, time));
+        this(address, new ServerTransport(connection, pubSub, traits, activity, time));
     }
 
-    private PrimaryConnection(Address address, CommandConnection connection, ServerTransport transport) {
-        this(address, connection, transport.pubSub(), transport);
+    PubSubConnection pubSub() {
+        return transport.pubSub();
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.holdfast.redis.lettuce;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.connection.CommandConnection;
 import dev.holdfast.redis.connection.PendingCommands;
+import dev.holdfast.redis.connection.Supervisor;
 import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisConnectionStateListener;
@@ -93,6 +94,11 @@ final class LettuceConnection implements CommandConnection {
     @Override
     public void whenReopened(Runnable task) {
         whenReopened = task;
+    }
+
+    @Override
+    public void reportTo(Supervisor supervisor) {
+        pendingCommands.reportTo(supervisor);
     }
 
     @Override

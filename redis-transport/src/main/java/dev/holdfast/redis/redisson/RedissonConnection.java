@@ -6,6 +6,7 @@ import dev.holdfast.redis.connection.CommandConnection;
 import dev.holdfast.redis.connection.ConnectAttempt;
 import dev.holdfast.redis.connection.FlatReply;
 import dev.holdfast.redis.connection.PendingCommands;
+import dev.holdfast.redis.connection.Supervisor;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -116,6 +117,11 @@ final class RedissonConnection implements CommandConnection {
     @Override
     public void whenReopened(Runnable task) {
         whenReopened = task;
+    }
+
+    @Override
+    public void reportTo(Supervisor supervisor) {
+        pendingCommands.reportTo(supervisor);
     }
 
     @Override

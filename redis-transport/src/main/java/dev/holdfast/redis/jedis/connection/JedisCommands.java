@@ -7,6 +7,7 @@ import dev.holdfast.redis.connection.Address;
 import dev.holdfast.redis.connection.CommandConnection;
 import dev.holdfast.redis.connection.FlatReply;
 import dev.holdfast.redis.connection.PendingCommands;
+import dev.holdfast.redis.connection.Supervisor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -233,6 +234,11 @@ final class JedisCommands implements CommandConnection, ReconnectingWire.Reader 
     @Override
     public void whenReopened(Runnable task) {
         whenReopened = task;
+    }
+
+    @Override
+    public void reportTo(Supervisor supervisor) {
+        pendingCommands.reportTo(supervisor);
     }
 
     @Override

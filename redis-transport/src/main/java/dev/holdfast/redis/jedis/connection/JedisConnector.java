@@ -149,7 +149,11 @@ public record JedisConnector(
 
     @Override
     public CompletionStage<CommandConnection> connect(Address to) {
-        return attempt(to.toString()).openAsync(() -> commands(to, Redirection::classify), CommandConnection::close);
+        return connect(to, Redirection::classify);
+    }
+
+    private CompletionStage<CommandConnection> connect(Address to, Function<String, RuntimeException> toException) {
+        return attempt(to.toString()).openAsync(() -> commands(to, toException), CommandConnection::close);
     }
 
     @Override
@@ -167,7 +171,7 @@ public record JedisConnector(
                 toException,
                 extraTimeout -> new JedisConnector(
                                 uri, config, credentials, sentinel, connectTimeout, commandTimeout.plus(extraTimeout))
-                        .connect(to));
+                        .connect(to, toException));
     }
 
     private Wire wire(Address to) {
