@@ -69,7 +69,8 @@ public interface RedisTransport extends AutoCloseable {
      * @param resumed runs each time the subscription is restored after a gap, in which messages may have been lost. A
      *     wrapper has to pass this object on unchanged: a lock client also learns of reconnects through it
      * @return ends the subscription when it is closed
-     * @throws dev.holdfast.lock.BackendUnavailableException if the server is unreachable or refuses the channel
+     * @throws dev.holdfast.lock.BackendUnavailableException if the server is unreachable or refuses the channel. The channels of
+     *     this library are retried in the background instead while the server is busy or out of memory
      */
     Subscription subscribe(String channel, Consumer<String> messages, Runnable resumed);
 

@@ -61,6 +61,7 @@ public final class CheckedPubSub implements PubSubConnection {
     private record OwnChannel(String name, Runnable resumed) {}
 
     private final List<OwnChannel> ownChannels = new CopyOnWriteArrayList<>();
+    private final SubscriptionRetries retries;
     private final ServerClock clock;
     private final Activity activity;
 
@@ -86,6 +87,7 @@ public final class CheckedPubSub implements PubSubConnection {
         this.commands = commands;
         this.messages = messages;
         this.time = time;
+        this.retries = new SubscriptionRetries(time);
         this.clock = new ServerClock(commands, activity, time);
         this.activity = activity;
         this.timers = new TimerQueue(time);
@@ -98,7 +100,13 @@ public final class CheckedPubSub implements PubSubConnection {
 
     @Override
     public Subscription subscribe(String channel, Consumer<String> listener, Runnable resumed) {
-        if (!isOwn(channel)) return messages.subscribe(channel, listener, resumed);
+        return isOwn(channel)
+                ? retries.subscribe(() -> subscribeOwn(channel, listener, resumed), resumed)
+                : messages.subscribe(channel, listener, resumed);
+    }
+
+    /** The heartbeat starts only with the confirmation: until then it could not arrive, and would replace healthy connections. */
+    private Subscription subscribeOwn(String channel, Consumer<String> listener, Runnable resumed) {
         Subscription subscription = messages.subscribe(
                 channel,
                 message -> {
@@ -203,9 +211,10 @@ public final class CheckedPubSub implements PubSubConnection {
         return echo;
     }
 
+    /** Also true while a refused subscription is retried, or the client of a full cluster would move from node to node. */
     @Override
     public boolean isUp() {
-        return messages.isUp();
+        return messages.isUp() || retries.isPending();
     }
 
     @Override
@@ -216,6 +225,7 @@ public final class CheckedPubSub implements PubSubConnection {
     @Override
     public void close() {
         closed = true;
+        retries.close();
         stop();
         messages.close();
     }

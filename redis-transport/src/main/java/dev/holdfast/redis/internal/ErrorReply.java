@@ -185,6 +185,18 @@ public final class ErrorReply extends RuntimeException {
         return false;
     }
 
+    /**
+     * {@return whether a subscription or its connection was refused for a reason that passes} Redis 8.8 refuses {@code SUBSCRIBE}
+     * when it is out of memory.
+     *
+     * @param failure what subscribing failed with
+     */
+    public static boolean defersSubscription(Throwable failure) {
+        for (Throwable each = failure; each != null; each = each.getCause())
+            if (each instanceof ErrorReply reply) return reply.kind.isTransient() || reply.code.equals("OOM");
+        return false;
+    }
+
     private boolean concernsLogin() {
         return kind == Kind.NO_LOGIN || kind == Kind.LOGIN_REFUSED;
     }
