@@ -120,6 +120,7 @@ class GraceReportTest {
     void aSecondFailoverReportsTheFirstAtOnce() {
         GraceReport report = afterPromotion(GracePolicy.DEFAULT);
         report.count(NAME, Outcome.RECLAIMED);
+        store.servers().reconnected();
         store.promote();
         time.settle();
         assertThat(reported).containsExactly(new Counts(1, 0, 0));
@@ -181,7 +182,7 @@ class GraceReportTest {
         Identity identity = new Identity(node, "run of " + node, node, history, Duration.ofDays(1), true);
         servers.found(
                 identity,
-                new Shard(slots, Set.of("former " + NAME, "former " + OTHER, "promoted", node)),
+                new Shard(slots, Set.copyOf(List.of("former " + NAME, "former " + OTHER, "promoted", node))),
                 isServing,
                 servers.snapshot());
     }
