@@ -1,8 +1,8 @@
 package dev.holdfast.lock.engine;
 
+import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.AskedAt;
 import dev.holdfast.lock.internal.Futures;
-import dev.holdfast.lock.internal.grace.ReclaimingStore;
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.spi.Reply;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param queue whether the owner joins the queue if the name is busy
  * @param queuedSince the arrival time that decides its position
  * @param mayHold whether an earlier request of the owner may have been granted
- * @param skipsPause whether it is sent although the pause after a promotion lasts
+ * @param pausedTry the rule for the first caller, if that is a try which may have paused
  */
 record AcquireCommand(
         String name,
@@ -35,7 +35,7 @@ record AcquireCommand(
         boolean queue,
         long queuedSince,
         boolean mayHold,
-        boolean skipsPause,
+        @Nullable PausedTry pausedTry,
         AskedAt sent) {
 
     private static final int MAX_NESTED_REPLIES = 100;
@@ -72,8 +72,7 @@ record AcquireCommand(
     }
 
     private CompletionStage<Reply> request(Services services, long now) {
-        LeaseStore store =
-                skipsPause && services.store instanceof ReclaimingStore view ? view.unchecked() : services.store;
+        LeaseStore store = services.store;
         Duration waited = Duration.ofNanos(Math.max(0, now - queuedSince));
         if (yielding != null) {
             // A plain lock has no queue. It stays free for a time that depends on the turn.
@@ -86,6 +85,11 @@ record AcquireCommand(
                     .thenCompose(reply -> reply instanceof Reply.Granted
                             ? CompletableFuture.completedFuture(reply)
                             : store.acquire(name, owner, lease, waited));
+        if (pausedTry == null) return acquire(store, waited);
+        return pausedTry.acquire(new Subject(owner.mode().kind(), name), owner, lease, () -> acquire(store, waited));
+    }
+
+    private CompletionStage<Reply> acquire(LeaseStore store, Duration waited) {
         return queue && !waited.isZero()
                 ? store.acquire(name, owner, lease, waited)
                 : store.acquire(name, owner, lease, queue);

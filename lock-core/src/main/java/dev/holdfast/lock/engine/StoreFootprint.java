@@ -74,6 +74,10 @@ final class StoreFootprint {
         return mayBeInStore;
     }
 
+    boolean mayBeExecuted() {
+        return mayBeExecuted;
+    }
+
     /** Whether an earlier request was granted or has failed, so that the owner may be the holder. */
     boolean mayHold() {
         return mayHold;

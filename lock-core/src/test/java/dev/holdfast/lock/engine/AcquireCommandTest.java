@@ -17,7 +17,7 @@ class AcquireCommandTest extends PartFixture {
         OwnerId owner = newOwner();
         acquire(stale);
         new AcquireCommand(
-                        NAME, owner, List.of(stale), null, LEASE, false, time.nanos(), false, false, AskedAt.now(time))
+                        NAME, owner, List.of(stale), null, LEASE, false, time.nanos(), false, null, AskedAt.now(time))
                 .send(services, () -> isAbandoned, (reply, failure) -> {});
         assertThat(holds(stale)).isFalse();
         assertThat(holds(owner)).isEqualTo(!isAbandoned);

@@ -18,7 +18,10 @@ import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,6 +40,15 @@ final class PausingStore implements ReclaimingStore {
     int requests;
 
     int renewals;
+
+    /** The number of names in each batch of reads. */
+    final List<Integer> reads = new ArrayList<>();
+
+    /** Every read fails with it, unless it is null. */
+    RuntimeException readFailure;
+
+    /** The fence of each name, which the store in memory forgets with the last holder. The views of one store share it. */
+    Map<String, Long> lastGrants = new HashMap<>();
 
     private final LeaseStore data;
     private final TimeSource time;
@@ -68,11 +80,15 @@ final class PausingStore implements ReclaimingStore {
         return servers.snapshot().get("");
     }
 
-    private <T> CompletionStage<T> checked(Supplier<CompletionStage<T>> request) {
-        requests++;
+    private CompletionStage<Void> arrival() {
         CompletableFuture<Void> arrival = new CompletableFuture<>();
         time.schedule(LATENCY.toNanos(), () -> arrival.complete(null));
-        return arrival.thenCompose(arrived -> {
+        return arrival;
+    }
+
+    private <T> CompletionStage<T> checked(Supplier<CompletionStage<T>> request) {
+        requests++;
+        return arrival().thenCompose(arrived -> {
             Server server = identify();
             if (servers.remaining(server) > 0)
                 throw servers.refusal(server.identity().id());
@@ -82,12 +98,16 @@ final class PausingStore implements ReclaimingStore {
 
     @Override
     public CompletionStage<Reply> acquire(String name, OwnerId owner, Duration lease, boolean queue) {
-        return checked(() -> data.acquire(name, owner, lease, queue));
+        return checked(() -> grant(name, owner, lease, queue));
     }
 
     @Override
     public CompletionStage<List<Long>> acquireAll(List<String> names, List<OwnerId> owners, Duration lease) {
-        return checked(() -> data.acquireAll(names, owners, lease));
+        return checked(() -> data.acquireAll(names, owners, lease).thenApply(grants -> {
+            if (grants.size() == names.size())
+                for (int i = 0; i < names.size(); i++) lastGrants.put(names.get(i), grants.get(i));
+            return grants;
+        }));
     }
 
     @Override
@@ -111,8 +131,36 @@ final class PausingStore implements ReclaimingStore {
     }
 
     @Override
-    public LeaseStore unchecked() {
-        return data;
+    public List<CompletionStage<NameState>> readAll(List<Subject> subjects, String client) {
+        reads.add(subjects.size());
+        return subjects.stream()
+                .map(subject -> arrival().thenCompose(arrived -> read(subject, client)))
+                .toList();
+    }
+
+    private CompletionStage<NameState> read(Subject subject, String client) {
+        if (readFailure != null) return CompletableFuture.failedFuture(readFailure);
+        return data.inspector().inspect(subject.kind(), subject.name()).thenApply(standing -> {
+            Holder holder = standing.holders().isEmpty() ? Holder.NONE : Holder.OWN;
+            if (standing.holders().stream()
+                    .anyMatch(each -> !each.owner().client().equals(client))) holder = Holder.OTHER;
+            return new NameState(
+                    holder, lastGrants.getOrDefault(subject.name(), 0L), 0, time.wallMillis() * 1000 + 999);
+        });
+    }
+
+    @Override
+    public CompletionStage<Reply> acquireUnlessGrantedAfter(String name, OwnerId owner, Duration lease, long grant) {
+        return checked(() -> lastGrants.getOrDefault(name, 0L) > grant
+                ? CompletableFuture.completedFuture(new Reply.Busy(0, Duration.ZERO))
+                : grant(name, owner, lease, false));
+    }
+
+    private CompletionStage<Reply> grant(String name, OwnerId owner, Duration lease, boolean queue) {
+        return data.acquire(name, owner, lease, queue).thenApply(reply -> {
+            if (reply instanceof Reply.Granted granted) lastGrants.put(name, granted.grant());
+            return reply;
+        });
     }
 
     @Override

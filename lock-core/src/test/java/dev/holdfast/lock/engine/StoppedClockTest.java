@@ -165,7 +165,7 @@ class StoppedClockTest {
         Call call = call(wanted, Duration.ZERO);
         until(5000);
         call.wasGrantedAt(PAUSE);
-        assertThat(store.requests).as("nothing is sent meanwhile").isLessThanOrEqualTo(4);
+        assertThat(store.requests).as("no request is sent meanwhile").isLessThanOrEqualTo(4);
     }
 
     @ParameterizedTest
@@ -188,12 +188,12 @@ class StoppedClockTest {
 
     @ParameterizedTest
     @EnumSource
-    void aTryOfATakenNameIsRefusedOnlyAfterThePause(Wanted wanted) {
+    void aTryOfATakenNameIsRefusedAtOnceUnlessItCouldShareIt(Wanted wanted) {
         block(wanted);
         store.promote();
         Call call = call(wanted, Duration.ZERO);
         until(5000);
-        call.wasRefusedAt(PAUSE);
+        call.wasRefusedAt(wanted == Wanted.READ ? PAUSE : 0);
     }
 
     @ParameterizedTest
@@ -331,28 +331,11 @@ class StoppedClockTest {
     // ---- tries with a minimum hold
 
     @ParameterizedTest
-    @CsvSource({"LOCK, 4000", "LOCK, 400", "ALL, 4000", "ALL, 400", "PERMIT, 4000", "WRITE, 4000"})
-    void aTryWithAMinimumHoldAsksJustBeforeHalfOfThatHold(Wanted wanted, long hold) {
+    @CsvSource({"LOCK, 60000", "LOCK, 400", "LOCK, 1", "ALL, 4000", "ALL, 1", "PERMIT, 4000", "READ, 400", "WRITE, 4000"
+    })
+    void aTryWithAMinimumHoldSitsOutThePause(Wanted wanted, long hold) {
         store.promote();
         Call job = job(wanted, hold);
-        until(5000);
-        job.wasGrantedAt(hold * 45 / 100);
-        assertThat(job.endedAt).isLessThan(hold / 2);
-    }
-
-    @ParameterizedTest
-    @EnumSource(names = {"LOCK", "ALL"})
-    void aTryWithATinyHoldAsksAtOnce(Wanted wanted) {
-        store.promote();
-        Call job = job(wanted, 1);
-        until(5000);
-        job.wasGrantedAt(0);
-    }
-
-    @Test
-    void aTryWithALongHoldSitsOutThePause() {
-        store.promote();
-        Call job = job(Wanted.LOCK, 60_000);
         until(5000);
         job.wasGrantedAt(PAUSE);
     }
@@ -363,7 +346,7 @@ class StoppedClockTest {
         store.promote();
         Call job = job(Wanted.LOCK, 2000);
         until(5000);
-        job.wasRefusedAt(900);
+        job.wasRefusedAt(0);
     }
 
     @Test
@@ -382,7 +365,7 @@ class StoppedClockTest {
         until(10);
         Call job = job(Wanted.LOCK, 200);
         until(5000);
-        job.wasRefusedAt(10 + 90);
+        job.wasRefusedAt(10);
         waiter.wasRefusedAt(PAUSE + 100);
     }
 

@@ -30,7 +30,7 @@ import java.util.function.BooleanSupplier;
 @SuppressWarnings("FutureReturnValueIgnored") // a caller that fails never finishes, which fails the run
 final class GraceClient {
 
-    /** The minimum hold of a try that cannot sit out a pause. */
+    /** The minimum hold of a job: shorter than a pause. */
     private static final Duration JOB = Duration.ofSeconds(1);
 
     final ClientClock clock;
@@ -111,7 +111,7 @@ final class GraceClient {
         int which = run.random.nextInt(2);
         String name = "name" + which;
         LeaseOptions options = LeaseOptions.defaults().withDuration(GraceSimulation.LEASE);
-        Duration wait = Duration.ofMillis(someMillis());
+        Duration wait = run.random.nextInt(5) == 0 ? Duration.ZERO : Duration.ofMillis(someMillis());
         switch (run.workload) {
             case LOCKS -> {
                 if (run.random.nextInt(4) > 0) use(locks.lock(name, options).tryAcquireAsync(wait));

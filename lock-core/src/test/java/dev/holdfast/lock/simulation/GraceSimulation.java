@@ -111,13 +111,6 @@ final class GraceSimulation {
         after((hasLateClient ? 15_000 : 4000) + random.nextInt(12_000), () -> failOver(false));
     }
 
-    /** A try with a minimum hold has asked during the pause, and may overtake a holder that has not reclaimed yet. */
-    void pauseSkipped() {
-        record(GraceEvent.PAUSE_SKIPPED);
-        if (!policy.isDefault()) fail("a request has skipped the wait of an explicit period");
-        suspendPromise();
-    }
-
     /** For a case that the default policy does not cover. Each holder still has to notice its loss in time. */
     private void suspendPromise() {
         isUnprotected = true;

@@ -8,7 +8,6 @@ import dev.holdfast.lock.simulation.GraceServerCheck.Treatment;
 import dev.holdfast.lock.spi.GrantListener;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.LeaseInspector;
-import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.spi.Permits;
 import dev.holdfast.lock.spi.Reply;
@@ -32,37 +31,19 @@ final class GraceStore implements ReclaimingStore {
     private final GraceServerCheck check;
 
     /** Until when each owner may rely on its lease, by the replies that this client has received. */
-    private final Map<OwnerId, Long> deadlines;
-
-    /** False for the {@link #unchecked} view, which is only used to acquire. */
-    private final boolean isChecked;
+    private final Map<OwnerId, Long> deadlines = new HashMap<>();
 
     private boolean hasRehearsed;
 
     GraceStore(GraceSimulation run, GraceClient client) {
-        this(run, client, new GraceServerCheck(run, client), new HashMap<>(), true);
-    }
-
-    private GraceStore(
-            GraceSimulation run,
-            GraceClient client,
-            GraceServerCheck check,
-            Map<OwnerId, Long> deadlines,
-            boolean isChecked) {
         this.run = run;
         this.client = client;
         this.server = run.server;
-        this.check = check;
-        this.deadlines = deadlines;
-        this.isChecked = isChecked;
+        this.check = new GraceServerCheck(run, client);
     }
 
     private <T> CompletableFuture<T> granting(String what, Supplier<T> script) {
-        if (isChecked) return check.send(what, Treatment.ACQUISITION, (epoch, grants) -> script.get());
-        return client.link.send("despite the pause " + what, () -> {
-            run.pauseSkipped();
-            return script.get();
-        });
+        return check.send(what, Treatment.ACQUISITION, (epoch, grants) -> script.get());
     }
 
     private <T> CompletableFuture<T> leasing(
@@ -86,8 +67,39 @@ final class GraceStore implements ReclaimingStore {
     }
 
     @Override
-    public LeaseStore unchecked() {
-        return new GraceStore(run, client, check, deadlines, false);
+    public List<CompletionStage<NameState>> readAll(List<Subject> subjects, String reader) {
+        return subjects.stream()
+                .<CompletionStage<NameState>>map(
+                        each -> client.link.send("read " + each, () -> read(each.name(), reader)))
+                .toList();
+    }
+
+    /** As name_read.lua. */
+    private NameState read(String name, String reader) {
+        Holder seen = Holder.NONE;
+        for (OwnerId holder : server.holders(name)) {
+            if (!holder.client().equals(reader)) seen = holder.isRetaining() ? Holder.RETAINING : Holder.OTHER;
+            else if (seen == Holder.NONE) seen = Holder.OWN;
+            if (seen == Holder.RETAINING)
+                run.client(holder)
+                        .link
+                        .publish(to -> to.wanted(name, holder, new OwnerId(reader, 0, holder.claim()), false));
+        }
+        return new NameState(seen, server.fence(name), 0, run.time.wallMillis() * 1000);
+    }
+
+    @Override
+    public CompletionStage<Reply> acquireUnlessGrantedAfter(String name, OwnerId owner, Duration lease, long grant) {
+        run.record(GraceEvent.TRY_AFTER_PAUSE);
+        return leasing(
+                List.of(owner),
+                lease,
+                Reply.Granted.class::isInstance,
+                granting(
+                        "acquire after the pause " + name + " " + owner,
+                        () -> server.fence(name) > grant
+                                ? new Reply.Busy(server.fence(name), Duration.ZERO)
+                                : server.acquire(name, owner, lease, false)));
     }
 
     @Override

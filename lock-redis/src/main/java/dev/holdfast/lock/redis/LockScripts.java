@@ -7,6 +7,7 @@ import java.util.List;
 final class LockScripts {
 
     static final Script ACQUIRE = load("lock_acquire.lua");
+    static final Script ACQUIRE_PAUSED = load("lock_acquire_paused.lua");
     static final Script ACQUIRE_ALL = load("lock_all.lua");
     static final Script EACH = load("lock_each.lua");
     static final Script RENEW = upkeep(load("lock_renew.lua")).asRenewal();
@@ -19,6 +20,7 @@ final class LockScripts {
     static final Script YIELD = upkeep(load("lock_yield.lua"));
 
     static final Script ACQUIRE_SHARE = load("share_acquire.lua");
+    static final Script ACQUIRE_SHARE_PAUSED = load("share_acquire_paused.lua");
     static final Script RENEW_SHARE = upkeep(load("share_renew.lua")).asRenewal();
     static final Script YIELD_SHARE = upkeep(load("share_yield.lua"));
     static final Script LEAVE_SHARE = upkeep(load("share_leave.lua"));

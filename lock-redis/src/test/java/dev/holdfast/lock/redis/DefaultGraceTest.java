@@ -262,21 +262,6 @@ class DefaultGraceTest extends MovingAddressFixture {
     }
 
     @Test
-    void aTryWithAMinimumHoldAsksBeforeHalfOfItHasPassed() throws Exception {
-        promoteCopy(first, second);
-        Locks locks = defaultClient(connect());
-        moveTo(second);
-        tickUntil(() -> Servers.waits(locks));
-        CompletableFuture<Optional<LockLease>> job = locks.lock(
-                        "job", LeaseOptions.defaults().withMinimumHold(Duration.ofSeconds(1)))
-                .tryAcquireAsync()
-                .toCompletableFuture();
-        skip(Duration.ofMillis(499));
-        job.get().orElseThrow().release();
-        assertThat(Servers.waits(locks)).isTrue();
-    }
-
-    @Test
     void aJobThatStartsLateDoesNotKeepOutItsNextRun() throws Exception {
         Duration hold = Duration.ofMinutes(1);
         jobAfterThePause(hold).release();

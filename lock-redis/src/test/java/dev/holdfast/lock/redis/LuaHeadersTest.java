@@ -49,6 +49,8 @@ class LuaHeadersTest {
         if (Files.readString(file).contains("-- returns  nothing; defines ")) return;
         // It returns what another script does.
         if (Files.readString(file).contains("return verb(")) return;
+        // It only includes other files.
+        if (Files.readAllLines(file).stream().allMatch(line -> line.startsWith("--"))) return;
         assertThat(replies).isNotEmpty();
         String last = Files.readAllLines(file).stream()
                 .filter(line -> line.startsWith("-- ARGV["))

@@ -83,8 +83,8 @@ class RedisAclTest {
             String name = file.getFileName().toString();
             // Preludes are part of other scripts.
             boolean isPrelude = Files.readString(file).contains("-- returns  nothing; defines");
-            // RedisGraceTest runs these with the documented permissions.
-            if (name.matches(".*_(probe|reclaim|unwaited)\\.lua")) continue;
+            // RedisGraceTest and RedisPausedTryTest run these with the documented permissions.
+            if (name.matches(".*_(paused|probe|read|reclaim|unwaited)\\.lua")) continue;
             // Their keys are the application's: RedisPlainLockTest checks their permissions.
             if (!isPrelude && !name.startsWith("plain_")) assertThat(used).contains(name);
         }

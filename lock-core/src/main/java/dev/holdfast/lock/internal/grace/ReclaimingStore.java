@@ -3,6 +3,7 @@ package dev.holdfast.lock.internal.grace;
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.spi.OwnerId;
+import dev.holdfast.lock.spi.Reply;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -38,6 +39,25 @@ public interface ReclaimingStore extends LeaseStore {
         REPLACED
     }
 
+    /** Who holds a name, as the client that reads sees it. */
+    enum Holder {
+        NONE,
+        /** Only the client itself. */
+        OWN,
+        /** Another client, which may only retain the lock. */
+        RETAINING,
+        OTHER
+    }
+
+    /**
+     * The state of a name at one moment.
+     *
+     * @param lastGrant the number of the last grant; 0 if none is known
+     * @param size of a semaphore; 0 for any other name, or if the store does not know it
+     * @param time the store's clock, in the microseconds that grant numbers are made from
+     */
+    record NameState(Holder holder, long lastGrant, int size, long time) {}
+
     /** {@return the servers that this view has met} */
     KnownServers servers();
 
@@ -56,6 +76,14 @@ public interface ReclaimingStore extends LeaseStore {
      */
     boolean probe(Stream<Subject> held);
 
-    /** {@return the store behind this view, for a request that cannot wait any longer} */
-    LeaseStore unchecked();
+    /**
+     * Reads a batch of names, also during the wait. A {@linkplain Holder#RETAINING retaining} client is notified that its lock is wanted,
+     * and either releases it or replies to this client that it is in use.
+     *
+     * @return one stage for each name, in their order
+     */
+    List<CompletionStage<NameState>> readAll(List<Subject> subjects, String client);
+
+    /** As an {@code acquire} that does not queue, but atomically replies "busy" if the name has a grant with a larger number. */
+    CompletionStage<Reply> acquireUnlessGrantedAfter(String name, OwnerId owner, Duration lease, long grant);
 }

@@ -1,0 +1,9 @@
+-- lock_acquire_paused.lua: lock_acquire.lua for a try that has paused after a promotion.
+--+ fence_check.lua lock_acquire.lua
+--
+-- KEYS[1]  and the others: see lock_acquire.lua
+-- ARGV[1]  last     see fence_check.lua; then the arguments of lock_acquire.lua
+--
+-- returns  as lock_acquire.lua
+--
+-- One script, because no grant may come between the check and the acquisition. It is never repeated after a lost reply.

@@ -1,0 +1,9 @@
+-- share_acquire_paused.lua: share_acquire.lua for a try that has paused after a promotion.
+--+ fence_check.lua share_acquire.lua
+--
+-- KEYS[1]  and the others: see share_acquire.lua
+-- ARGV[1]  last     see fence_check.lua; then the arguments of share_acquire.lua
+--
+-- returns  as share_acquire.lua
+--
+-- One script, because no grant may come between the check and the acquisition. It is never repeated after a lost reply.
