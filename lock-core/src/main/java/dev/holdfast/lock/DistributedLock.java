@@ -33,6 +33,10 @@ import java.util.concurrent.locks.Lock;
  *
  * <p><b>Threads.</b> Instances are immutable, cheap to create, and safe for use by many threads, virtual ones included.
  *
+ * <p><b>Failover.</b> After Redis has promoted a replica, acquisitions pause for 3 s, so that holders can reclaim their leases first. The
+ * pause counts towards no timeout: any call can last that much longer. A {@linkplain Locks.Builder#gracePeriod grace period} that you set
+ * replaces it, and does count.
+ *
  * <p><b>Errors.</b> Every method that acquires fails with {@link BackendUnavailableException} or {@link
  * OutcomeUnknownException} if the store does not answer within the client's {@linkplain
  * Locks.Builder#patience(Duration) patience} (longer for a queued caller), and with {@link IllegalStateException} if the client is closed. The
@@ -75,21 +79,26 @@ public interface DistributedLock {
     LockLease acquireUninterruptibly();
 
     /**
-     * Acquires the lock if it is free and nobody waits for it. Blocks for one round trip; behind a holder in this JVM for a
+     * Acquires the lock if it is free and nobody waits for it. Normally blocks for one round trip; behind a holder in this JVM for a
      * second at most. Not reentrant: a holder that calls this gets an empty result. By default the lease has a TTL of 30 s, and
      * a watchdog renews it until the release.
+     *
+     * <p>After a failover the call can {@linkplain Locks.Builder#gracePeriod pause} for 3 s. It then returns empty as soon as another
+     * client holds the lock, or has taken it since the call began, so it does not repeat that client's job. For a read lock, only the
+     * state at the end of the pause counts.
      *
      * <p>In an outage the call retries for the {@linkplain Locks.Builder#patience(Duration) retry timeout} of 10 s, and then throws
      * {@link BackendUnavailableException} or {@link OutcomeUnknownException}. Once calls have kept failing for 10 s, a new call
      * throws after one attempt.
      *
-     * @return the lease; empty if somebody else holds the lock or waits for it
+     * @return the lease; empty if somebody else holds the lock or waits for it, or has held it during a pause
      */
     Optional<LockLease> tryAcquire();
 
     /**
-     * Acquires the lock, and waits for it no longer than {@code wait}. The store is always asked once, so a slow first
-     * answer can make the call last longer. In an outage, a {@code wait} above zero also ends the retries.
+     * Acquires the lock, and waits for it for up to {@code wait}. The call lasts longer if the store's first reply is slow, and by the
+     * {@linkplain Locks.Builder#gracePeriod pause} of 3 s after a failover. Unlike {@link #tryAcquire()}, it can then follow a holder that
+     * came and went during the pause. In an outage, a {@code wait} above zero also ends the retries.
      *
      * @param wait at most 365 days; zero or less not to queue, as {@link #tryAcquire()}
      * @return the lease; empty if others held the lock for the whole time
@@ -127,6 +136,9 @@ public interface DistributedLock {
     /**
      * {@return a view of this lock as a JDK {@link Lock}} It is owned by a thread and reentrant. Nested holds are
      * counted locally, so they cost no round trip. All views of the same name from one client share their count.
+     *
+     * <p>{@code tryLock} behaves as {@link #tryAcquire()} and {@link #tryAcquire(Duration)} do. So after a failover both forms can
+     * block 3 s longer than the {@code Lock} interface says.
      *
      * <p>{@code unlock()} throws {@link IllegalMonitorStateException} if the thread does not hold the lock. If the hold
      * was lost meanwhile, its outermost {@code unlock()} throws {@link LeaseLostException}. A thread that has lost its

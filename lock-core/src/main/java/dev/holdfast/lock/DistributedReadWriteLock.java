@@ -44,8 +44,9 @@ public interface DistributedReadWriteLock {
 
     /**
      * Downgrades a write lease to a read lease in one atomic step: no other writer gets in between, and readers at the
-     * head of the queue are admitted as well. Blocks for one round trip, also when the thread is interrupted. After a
-     * reconnect it first waits until the store has confirmed the lease, for the client's patience at most.
+     * head of the queue are admitted as well. Normally blocks for one round trip, also when the thread is interrupted. After a
+     * reconnect it first waits until the store has confirmed the lease, for the client's patience at most. After a failover it can
+     * {@linkplain Locks.Builder#gracePeriod pause} for 3 s.
      *
      * @param write a lease of {@link #writeLock()} from this client. It counts as not held once the store is asked, and has
      *     ended when this returns
@@ -69,8 +70,9 @@ public interface DistributedReadWriteLock {
 
     /**
      * Upgrades a read lease to a write lease if there is no other reader, ahead of those who wait in the queue. Does
-     * not wait for other readers; {@link #tryUpgrade(LockLease, Duration)} does. Blocks for one round trip. After a
-     * reconnect it first waits until the store has confirmed the lease, for the client's patience at most.
+     * not wait for other readers; {@link #tryUpgrade(LockLease, Duration)} does. Normally blocks for one round trip. After a
+     * reconnect it first waits until the store has confirmed the lease, for the client's patience at most. After a failover it can
+     * {@linkplain Locks.Builder#gracePeriod pause} for 3 s.
      *
      * @param read a lease of {@link #readLock()} from this client
      * @return the write lease, with a larger fencing token, and the read lease has ended; empty if there are other
@@ -86,7 +88,7 @@ public interface DistributedReadWriteLock {
     /**
      * As {@link #tryUpgrade(LockLease)}, but waits up to {@code wait} until the other readers have left. New readers
      * are admitted meanwhile, and have to leave as well. The upgrade follows within 100 ms and a round trip after the
-     * last of them has left.
+     * last of them has left. The pause after a failover does not count towards {@code wait}.
      *
      * <p>Two readers that both wait for an upgrade block each other until one of them gives up and releases its read
      * lease.

@@ -109,8 +109,11 @@ public interface DistributedSemaphore {
     }
 
     /**
-     * Acquires several permits if they are available and nobody waits for any. Blocks for one round trip, unless
-     * it has to retry because the store fails.
+     * Acquires several permits if they are available and nobody waits for any. Normally blocks for one round trip, and longer if it has
+     * to retry because the store fails.
+     *
+     * <p>After a failover the call can {@linkplain Locks.Builder#gracePeriod pause} for 3 s. A try for all permits then returns empty as
+     * {@link DistributedLock#tryAcquire()} does. For fewer permits, only the state at the end of the pause counts.
      *
      * @param permits from 1 to the size
      * @return the lease; empty if the permits are not available
@@ -118,7 +121,7 @@ public interface DistributedSemaphore {
     Optional<PermitLease> tryAcquire(int permits);
 
     /**
-     * Acquires one permit, and waits for it no longer than {@code wait}; see {@link #tryAcquire(int, Duration)}.
+     * Acquires one permit, and waits for it for up to {@code wait}; see {@link #tryAcquire(int, Duration)}.
      *
      * @param wait at most 365 days; zero or less to try once
      * @return the lease; empty if no permit was available for the whole time
@@ -129,8 +132,8 @@ public interface DistributedSemaphore {
     }
 
     /**
-     * Acquires several permits, all or none, and waits for them no longer than {@code wait}. The store is always asked
-     * once, so a slow first answer can make the call last longer.
+     * Acquires several permits, all or none, and waits for them for up to {@code wait}. The call lasts longer if the store's first reply
+     * is slow, and by the {@linkplain Locks.Builder#gracePeriod pause} of 3 s after a failover.
      *
      * @param permits from 1 to the size
      * @param wait at most 365 days; zero or less to try once

@@ -68,6 +68,9 @@ public final class MultiLock {
     /**
      * Acquires all locks if all are free and nobody waits for any of them.
      *
+     * <p>After a failover the call can {@linkplain Locks.Builder#gracePeriod pause} for 3 s. It then returns empty as soon as another
+     * client holds one of the locks, or has taken one since the call began.
+     *
      * @return a lease on all of them; empty if one was not free
      * @throws InterruptedException if the thread is interrupted; none is held then
      */
@@ -76,8 +79,8 @@ public final class MultiLock {
     }
 
     /**
-     * Acquires all locks, and waits for them no longer than {@code wait} in total. The store is always asked once, so a
-     * slow first answer can make the call last longer.
+     * Acquires all locks, and waits for them for up to {@code wait} in total. The call lasts longer if the store's first reply is slow,
+     * and by the {@linkplain Locks.Builder#gracePeriod pause} of 3 s after a failover.
      *
      * @param wait at most 365 days; zero or less to try once
      * @return a lease on all of them; empty if one could not be acquired in time

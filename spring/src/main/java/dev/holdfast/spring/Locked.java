@@ -55,7 +55,8 @@ public @interface Locked {
 
     /**
      * {@return how long to wait for the lock before {@link #onBusy()} says what happens} Such as {@code 3s} or {@code
-     * ${orders.wait}}. Needs {@link OnBusy#THROW} or {@link OnBusy#SKIP}. By default these two do not wait at all.
+     * ${orders.wait}}. Needs {@link OnBusy#THROW} or {@link OnBusy#SKIP}. By default these two wait for no holder.
+     * After a failover of Redis, any call can pause for 3 s more.
      */
     String waitFor() default "";
 
