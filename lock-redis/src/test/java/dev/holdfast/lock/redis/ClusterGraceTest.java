@@ -169,7 +169,7 @@ class ClusterGraceTest extends GraceFixture {
         RedisServer replica = cluster.addReplica(primary);
         for (RedisServer node : cluster.servers())
             node.command("ACL", "SETUSER", "app", "on", ">secret", "~*", "&*", "+@all", "-cluster|info");
-        Locks locks = ready(withoutSetting(recording(cluster.uri().replace("//", "//app:secret@"))));
+        Locks locks = ready(withoutSetting(recording(primary.uri().replace("//", "//app:secret@"))));
         String other = nameElsewhere();
         RedisServer otherShard = cluster.primaryOf(Keys.of(other, "lock"));
         stopClock();
@@ -177,6 +177,7 @@ class ClusterGraceTest extends GraceFixture {
         LockLease lease = locks.lock(other, LONG).acquire();
         replica.command("CLUSTER", "FAILOVER", "TAKEOVER");
         tickUntil(() -> Servers.of(locks).epoch() == 1);
+        assertThat(Servers.waits(locks)).isFalse();
         lease.release();
         until(() -> {
             skip(Duration.ofSeconds(1));
