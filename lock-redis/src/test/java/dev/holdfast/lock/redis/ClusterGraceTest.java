@@ -12,6 +12,7 @@ import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.engine.Servers;
 import dev.holdfast.lock.internal.grace.GracePolicy;
 import dev.holdfast.redis.Keys;
+import dev.holdfast.redis.lettuce.LettuceTransport;
 import dev.holdfast.redis.testing.ClientLibrary;
 import dev.holdfast.redis.testing.ClusterServers;
 import dev.holdfast.redis.testing.RecordingTransport;
@@ -126,7 +127,7 @@ class ClusterGraceTest extends GraceFixture {
     @Test
     void byDefaultAShardWithoutReplicasIsProbedOnlyIfNoRenewalHasShownThatLately() throws Exception {
         cluster.addReplica(primary);
-        RecordingTransport recording = recording(cluster.uri());
+        RecordingTransport recording = recording();
         Locks locks = ready(withoutSetting(recording));
         stopClock();
         String other = nameElsewhere();
@@ -169,7 +170,7 @@ class ClusterGraceTest extends GraceFixture {
         RedisServer replica = cluster.addReplica(primary);
         for (RedisServer node : cluster.servers())
             node.command("ACL", "SETUSER", "app", "on", ">secret", "~*", "&*", "+@all", "-cluster|info");
-        Locks locks = ready(withoutSetting(recording(primary.uri().replace("//", "//app:secret@"))));
+        Locks locks = ready(withoutSetting(LettuceTransport.connect(cluster.uri().replace("//", "//app:secret@"))));
         String other = nameElsewhere();
         RedisServer otherShard = cluster.primaryOf(Keys.of(other, "lock"));
         stopClock();
@@ -200,8 +201,8 @@ class ClusterGraceTest extends GraceFixture {
     /** The transport refreshes the topology if a renewal is late. */
     @Test
     void onlyTheProbesOfAHolderAreMarkedAsRenewalsAndTheyReachEachShardThatHasALease() throws Exception {
-        RecordingTransport byDefault = recording(cluster.uri());
-        RecordingTransport explicit = recording(cluster.uri());
+        RecordingTransport byDefault = recording();
+        RecordingTransport explicit = recording();
         List<Locks> clients = List.of(ready(withoutSetting(byDefault)), client(explicit));
         assertThat(Stream.of(byDefault, explicit).flatMap(ClusterGraceTest::probes))
                 .isNotEmpty()
@@ -225,9 +226,9 @@ class ClusterGraceTest extends GraceFixture {
         for (Lease lease : List.of(many, permit, lock)) lease.release();
     }
 
-    private RecordingTransport recording(String uri) {
+    private RecordingTransport recording() {
         return new RecordingTransport(
-                opened(ClientLibrary.chosen().openCluster(uri)).transport());
+                opened(ClientLibrary.chosen().openCluster(cluster.uri())).transport());
     }
 
     private static Stream<RecordingTransport.Sent> probes(RecordingTransport recording) {

@@ -19,11 +19,13 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each rule of the three reclaim scripts, at a server of epoch 1. Unless a test says otherwise, a lease is of epoch 0. */
+@Tag("long")
 class ReclaimScriptsTest extends ScriptsOnServer {
 
     private static final Duration LONGER = Duration.ofHours(1);
