@@ -14,8 +14,10 @@ import dev.holdfast.redis.testing.Authority;
 import dev.holdfast.redis.testing.ClientLibrary;
 import dev.holdfast.redis.testing.Invariant;
 import dev.holdfast.redis.testing.RedisServer;
+import dev.holdfast.redis.testing.VanishingHost;
 import dev.holdfast.rig.Ports;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.MalformedURLException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,6 +81,23 @@ class TlsTest {
             assertThat(ping(opened.transport)).isEqualTo("PONG");
             server.command("PUBLISH", "news", "hello");
             assertThat(message.get(20, TimeUnit.SECONDS)).isEqualTo("hello");
+        }
+    }
+
+    /** Not over Jedis: the JDK's TLS socket sends a FIN just before its abort, which hides the abort on loopback. */
+    @ParameterizedTest
+    @EnumSource(names = {"LETTUCE", "REDISSON"})
+    void aDroppedConnectionIsAborted(ClientLibrary library) throws Exception {
+        try (VanishingHost host = new VanishingHost(new InetSocketAddress(server.host(), port));
+                Opened opened = open(library, "localhost", host.port(), true, false)) {
+            assertThat(ping(opened.transport)).isEqualTo("PONG");
+            host.vanish();
+            var unused = opened.transport.eval(PING, List.of(), List.of("1"));
+            Awaitility.await().until(() -> host.unanswered() > 0);
+            host.moveAddress();
+            opened.transport.reset();
+            Awaitility.await().until(() -> host.aborted() + host.closedInOrder() > 0);
+            assertThat(host.closedInOrder()).isZero();
         }
     }
 
@@ -253,6 +272,11 @@ class TlsTest {
 
     @SuppressWarnings("deprecation") // Redisson 3 has these settings only for each kind of server
     private static Opened open(ClientLibrary library, String host, boolean trusting, boolean known)
+            throws MalformedURLException {
+        return open(library, host, port, trusting, known);
+    }
+
+    private static Opened open(ClientLibrary library, String host, int port, boolean trusting, boolean known)
             throws MalformedURLException {
         String uri = "rediss://" + host + ":" + port;
         if (library == ClientLibrary.LETTUCE) {

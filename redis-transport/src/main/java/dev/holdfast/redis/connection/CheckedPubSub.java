@@ -3,6 +3,7 @@ package dev.holdfast.redis.connection;
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Backoff;
 import dev.holdfast.lock.internal.Blocking;
+import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.Gaps;
 import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.internal.TimerQueue;
@@ -87,7 +88,7 @@ public final class CheckedPubSub implements PubSubConnection {
         this.commands = commands;
         this.messages = messages;
         this.time = time;
-        this.retries = new SubscriptionRetries(time);
+        this.retries = new SubscriptionRetries(time, CallbackExecutors.DEFAULT);
         this.clock = new ServerClock(commands, activity, time);
         this.activity = activity;
         this.timers = new TimerQueue(time);

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
@@ -26,11 +27,14 @@ final class SubscriptionRetries {
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(5));
 
     private final TimeSource time;
+    private final Executor blockingTasks;
     private final Set<Retry> pending = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    SubscriptionRetries(TimeSource time) {
+    /** @param blockingTasks runs the retries */
+    SubscriptionRetries(TimeSource time, Executor blockingTasks) {
         this.time = time;
+        this.blockingTasks = blockingTasks;
     }
 
     /**
@@ -81,8 +85,7 @@ final class SubscriptionRetries {
         void schedule(int failures) {
             long longest = BACKOFF.nanos(failures);
             time.schedule(Randomness.jitter(time).nextLong(longest / 2, longest), () -> {
-                if (!closed && !confirmed.isDone())
-                    CallbackExecutors.run(CallbackExecutors.DEFAULT, () -> attempt(failures));
+                if (!closed && !confirmed.isDone()) CallbackExecutors.run(blockingTasks, () -> attempt(failures));
             });
         }
 

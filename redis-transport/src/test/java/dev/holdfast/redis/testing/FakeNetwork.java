@@ -36,6 +36,7 @@ public final class FakeNetwork implements Connector {
     private final Map<Address, Link> links = new HashMap<>();
     private final Queue<Runnable> unread = new ArrayDeque<>();
     private boolean reading = true;
+    private int aborts;
 
     /** Creates a network without servers. */
     public FakeNetwork(VirtualTime time) {
@@ -88,6 +89,11 @@ public final class FakeNetwork implements Connector {
     public void read() {
         reading = true;
         while (!unread.isEmpty()) unread.remove().run();
+    }
+
+    /** How many sockets were aborted, because a command in flight must not run late. */
+    public int aborts() {
+        return aborts;
     }
 
     /** How many connections of either kind are open. */
@@ -228,9 +234,18 @@ public final class FakeNetwork implements Connector {
 
         @Override
         public CompletionStage<List<String>> command(List<String> parts, boolean untimed) {
+            return send(parts, untimed, false);
+        }
+
+        @Override
+        public CompletionStage<List<String>> write(List<String> parts, boolean untimed) {
+            return send(parts, untimed, true);
+        }
+
+        private CompletionStage<List<String>> send(List<String> parts, boolean untimed, boolean write) {
             if (closed) return pending.notSent(this, true);
             if (link.refusing || (!untimed && pending.isSilent())) return CompletableFuture.failedFuture(refused());
-            PendingCommands.Command command = pending.begin(parts, null, untimed, false, failure -> {});
+            PendingCommands.Command command = pending.begin(parts, null, untimed, write, failure -> {});
             command.markSent();
             int sentOn = socket;
             long oneWay = link.roundTrip.toNanos() / 2;
@@ -269,6 +284,7 @@ public final class FakeNetwork implements Connector {
         @Override
         public void drop() {
             if (!closed) link.drops++;
+            if (!pending.mayRunLate()) aborts++;
             socket++;
             forgottenBefore = link.forgotten;
             pending.broken(new IllegalStateException("the connection broke"));
@@ -278,6 +294,7 @@ public final class FakeNetwork implements Connector {
         public void close() {
             if (!closed) link.open--;
             closed = true;
+            pending.close();
             drop();
         }
     }
