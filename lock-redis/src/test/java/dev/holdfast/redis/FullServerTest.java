@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
+import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.meeting.Meetings;
 import dev.holdfast.lock.redis.RedisLeaseStore;
 import dev.holdfast.lock.redis.RedisMeetingStore;
@@ -18,11 +20,14 @@ import dev.holdfast.redis.testing.RedisServer;
 import dev.holdfast.rig.RedisClient;
 import java.net.URI;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Clients that start while Redis refuses {@code SUBSCRIBE}. The weekly build runs this on Redis 8.8, which does so when it is full. */
 @Timeout(120)
@@ -34,25 +39,69 @@ class FullServerTest {
     @AutoClose
     private final RedisServer server = RedisServer.start();
 
-    @ParameterizedTest
-    @EnumSource
-    void aClientStartsWhileRedisIsBusy(AnyClient client) throws Exception {
-        try (RedisTransport transport = client.connect(server.uri(), TIMEOUT)) {
-            // Redisson opens no connection until the script has ended: its handshake retries.
-            if (client == AnyClient.REDISSON) transport.subscribe("earlier", message -> {}, () -> {});
-            startsAndSubscribesLater(transport, new BusyServer(server), "BUSY");
-        }
+    static Stream<Arguments> refusals() {
+        return Stream.of("BUSY", "OOM")
+                .flatMap(code -> Stream.of(AnyClient.values()).map(each -> arguments(code, each)));
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void aClientStartsWhileRedisIsOutOfMemory(AnyClient client) throws Exception {
+    /** Closing the result ends the refusals. */
+    private AutoCloseable refuse(String code) {
+        if (code.equals("BUSY")) return new BusyServer(server);
         server.config("maxmemory", "1");
         try (RedisClient subscriber = new RedisClient(URI.create(server.uri()))) {
             assumeTrue(subscriber.command("SUBSCRIBE", "any").startsWith("-OOM"), "a full server refuses SUBSCRIBE");
         }
+        return () -> server.config("maxmemory", "0");
+    }
+
+    private void awaitChannel(String prefix) {
+        await().until(() -> server.command("PUBSUB", "CHANNELS").contains(prefix));
+    }
+
+    @ParameterizedTest
+    @MethodSource("refusals")
+    void aLockClientStartsAndSubscribesLater(String code, AnyClient client) throws Exception {
+        try (RedisTransport transport = client.connect(server.uri(), TIMEOUT);
+                Logs logs = Logs.of("dev.holdfast.redis")) {
+            // Redisson opens no connection until the script has ended: its handshake retries.
+            if (client == AnyClient.REDISSON && code.equals("BUSY")) transport.subscribe("open", text -> {}, () -> {});
+            AutoCloseable refusing = refuse(code);
+            try (Locks locks = Locks.on(RedisLeaseStore.over(transport))) {
+                refusing.close();
+                assertThat(locks.lock("job").acquire().release()).isEqualTo(ReleaseOutcome.RELEASED);
+                awaitChannel(Keys.channel(""));
+                assertThat(logs.warnings()).singleElement().asString().contains(code, "polling");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("refusals")
+    void soDoesTheFirstLatchBesideIt(String code, AnyClient client) throws Exception {
+        try (RedisTransport transport = client.connect(server.uri(), TIMEOUT);
+                Locks locks = Locks.on(RedisLeaseStore.over(transport))) {
+            LockLease lease = locks.lock("job").acquire();
+            AutoCloseable refusing = refuse(code);
+            try (Meetings meetings = Meetings.on(RedisMeetingStore.over(transport))) {
+                refusing.close();
+                meetings.latch("start", 1).countDown("one");
+                awaitChannel(Keys.meetingChannel(""));
+                awaitChannel(Keys.channel(""));
+                assertThat(lease.release()).isEqualTo(ReleaseOutcome.RELEASED);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("refusals")
+    void anApplicationsOwnSubscriptionThrows(String code, AnyClient client) throws Exception {
         try (RedisTransport transport = client.connect(server.uri(), TIMEOUT)) {
-            startsAndSubscribesLater(transport, () -> server.config("maxmemory", "0"), "OOM");
+            transport.subscribe("open", text -> {}, () -> {});
+            AutoCloseable refusing = refuse(code);
+            assertThatThrownBy(() -> transport.subscribe("news", text -> {}, () -> {}))
+                    .isInstanceOf(BackendUnavailableException.class)
+                    .hasMessageContaining(code);
+            refusing.close();
         }
     }
 
@@ -64,26 +113,6 @@ class FullServerTest {
             assertThatThrownBy(() -> Locks.on(RedisLeaseStore.over(transport)))
                     .isInstanceOf(BackendUnavailableException.class)
                     .hasMessageContaining("NOPERM");
-        }
-    }
-
-    private void startsAndSubscribesLater(RedisTransport transport, AutoCloseable refusing, String code)
-            throws Exception {
-        try (Logs logs = Logs.of("dev.holdfast.redis");
-                Locks locks = Locks.on(RedisLeaseStore.over(transport));
-                Meetings meetings = Meetings.on(RedisMeetingStore.over(transport))) {
-            assertThatThrownBy(() -> transport.subscribe("news", message -> {}, () -> {}))
-                    .isInstanceOf(BackendUnavailableException.class)
-                    .hasMessageContaining(code);
-            refusing.close();
-
-            try (LockLease lease = locks.lock("job").acquire()) {
-                assertThat(lease.isHeld()).isTrue();
-            }
-            meetings.latch("start", 1).countDown("one");
-            await().until(() -> server.command("PUBSUB", "CHANNELS").contains(Keys.channel("")));
-            await().until(() -> server.command("PUBSUB", "CHANNELS").contains(Keys.meetingChannel("")));
-            assertThat(logs.warnings()).singleElement().asString().contains(code, "polling");
         }
     }
 }

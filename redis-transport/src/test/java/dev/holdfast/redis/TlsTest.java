@@ -270,12 +270,12 @@ class TlsTest {
         }
     }
 
-    @SuppressWarnings("deprecation") // Redisson 3 has these settings only for each kind of server
     private static Opened open(ClientLibrary library, String host, boolean trusting, boolean known)
             throws MalformedURLException {
         return open(library, host, port, trusting, known);
     }
 
+    @SuppressWarnings("deprecation") // Redisson 3 has these settings only for each kind of server
     private static Opened open(ClientLibrary library, String host, int port, boolean trusting, boolean known)
             throws MalformedURLException {
         String uri = "rediss://" + host + ":" + port;

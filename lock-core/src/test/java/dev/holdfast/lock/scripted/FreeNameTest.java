@@ -129,6 +129,17 @@ class FreeNameTest extends Scripted {
         assertThat(store.client().holds(name -> true)).isFalse();
         after(millis(1100));
         assertThat(store.client().holds(name -> true)).isTrue();
+        assertThat(store.client().holdsLease()).isFalse();
+    }
+
+    @Test
+    void theTransportLearnsWhetherALeaseIsHeld() {
+        var lease = acquire(AUTOMATIC);
+        store.next("acquire").granted(1);
+        assertThat(store.client().holdsLease()).isTrue();
+        after(LEASE);
+        assertThat(lease.join().isHeld()).isFalse();
+        assertThat(store.client().holdsLease()).isFalse();
     }
 
     @Test

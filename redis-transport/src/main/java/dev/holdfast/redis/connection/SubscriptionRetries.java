@@ -3,6 +3,7 @@ package dev.holdfast.redis.connection;
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Backoff;
 import dev.holdfast.lock.internal.CallbackExecutors;
+import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
@@ -77,6 +78,9 @@ final class SubscriptionRetries {
         /** The confirmed subscription; cancelled if this one is closed first. */
         private final CompletableFuture<Subscription> confirmed = new CompletableFuture<>();
 
+        /** Whether a permanent failure was logged, which the first refusal had hidden. */
+        private volatile boolean warned;
+
         Retry(Supplier<Subscription> subscribe, Runnable resumed) {
             this.subscribe = subscribe;
             this.resumed = resumed;
@@ -94,6 +98,10 @@ final class SubscriptionRetries {
             try {
                 subscription = subscribe.get();
             } catch (RuntimeException e) {
+                if (!closed && !warned && !Failures.isTransient(e) && !ErrorReply.defersSubscription(e)) {
+                    warned = true;
+                    LOG.log(Level.WARNING, "Waiters still rely on polling: {0}", e.getMessage());
+                }
                 schedule(failures + 1);
                 return;
             }

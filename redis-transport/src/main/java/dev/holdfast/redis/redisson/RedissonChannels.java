@@ -7,12 +7,14 @@ import dev.holdfast.redis.ServerErrors;
 import dev.holdfast.redis.connection.ConnectAttempt;
 import dev.holdfast.redis.connection.Subscriptions.Channels;
 import dev.holdfast.redis.connection.Subscriptions.Listener;
+import dev.holdfast.redis.internal.ErrorReply;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 import org.redisson.client.ChannelName;
 import org.redisson.client.RedisClient;
 import org.redisson.client.RedisConnection;
@@ -20,6 +22,7 @@ import org.redisson.client.RedisPubSubConnection;
 import org.redisson.client.codec.StringCodec;
 import org.redisson.client.protocol.CommandData;
 import org.redisson.client.protocol.RedisCommand;
+import org.redisson.client.protocol.RedisCommands;
 
 /** The channels of one connection. */
 final class RedissonChannels implements Channels {
@@ -57,10 +60,10 @@ final class RedissonChannels implements Channels {
             subscription.add(listener);
             RedisPubSubConnection connection = reconnecting.current();
             if (connection != null) subscription.subscribeOn(connection);
+            TimeSource.system().schedule(CONFIRMATION_TIMEOUT.toNanos(), () -> findRefusal(listener, subscription));
         } finally {
             lock.unlock();
         }
-        TimeSource.system().schedule(CONFIRMATION_TIMEOUT.toNanos(), () -> findRefusal(listener));
     }
 
     @Override
@@ -129,19 +132,32 @@ final class RedissonChannels implements Channels {
     }
 
     /**
-     * Finds out whether the server refuses a channel. Redisson only logs the refusal and keeps waiting; on a
-     * connection for commands the same request gets the error as its reply.
+     * Finds out whether the server refuses a channel. Redisson only logs the refusal and keeps waiting; on a connection for commands
+     * the same request gets the error as its reply. Redisson cannot open one to a busy server, which a {@code PING} reveals instead.
      */
-    private void findRefusal(Listener listener) {
+    private void findRefusal(Listener listener, ChannelSubscription subscription) {
         if (!listener.isWaiting()) return;
+        RedisPubSubConnection subscriber = reconnecting.current();
         try {
+            if (subscriber != null)
+                ask(subscriber, RedisCommands.PING).whenComplete((pong, failure) -> {
+                    RuntimeException refusal = refusal(failure);
+                    if (refusal != null && ErrorReply.defersSubscription(refusal)) listener.refused(refusal);
+                });
             server.client().connectAsync().thenAccept(connection -> {
-                CompletableFuture<Object> answer = ask(connection, new ChannelName(listener.channel()));
+                CompletableFuture<?> answer =
+                        ask(connection, new RedisCommand<>("SUBSCRIBE"), new ChannelName(listener.channel()));
                 answer.whenComplete((confirmed, failure) -> {
-                    String error = failure == null ? null : ServerErrorText.of(failure);
-                    if (error != null) listener.refused(ServerErrors.classify(error));
+                    RuntimeException refusal = refusal(failure);
+                    if (refusal != null) listener.refused(refusal);
                     connection.closeAsync();
                 });
+                // The refusal may have ended meanwhile.
+                if (subscriber != null)
+                    answer.thenRun(() -> TimeSource.system()
+                            .schedule(
+                                    RECONNECT_TIMEOUTS.nanos(0),
+                                    () -> reconnectUnlessConfirmed(List.of(subscription), subscriber)));
                 TimeSource.system().schedule(timeout.toNanos(), () -> answer.cancel(false));
             });
         } catch (RuntimeException e) {
@@ -149,10 +165,14 @@ final class RedissonChannels implements Channels {
         }
     }
 
-    private static CompletableFuture<Object> ask(RedisConnection connection, ChannelName channel) {
-        CompletableFuture<Object> answer = new CompletableFuture<>();
-        RedisCommand<Object> subscribe = new RedisCommand<>("SUBSCRIBE");
-        connection.send(new CommandData<>(answer, StringCodec.INSTANCE, subscribe, new Object[] {channel}));
+    private static @Nullable RuntimeException refusal(@Nullable Throwable failure) {
+        String error = failure == null ? null : ServerErrorText.of(failure);
+        return error == null ? null : ServerErrors.classify(error);
+    }
+
+    private static <T> CompletableFuture<T> ask(RedisConnection connection, RedisCommand<T> command, Object... args) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        connection.send(new CommandData<>(answer, StringCodec.INSTANCE, command, args));
         return answer;
     }
 }

@@ -66,6 +66,16 @@ class RefusedSubscriptionTest {
     }
 
     @Test
+    void aPermanentRefusalOfARetryIsLoggedOnce() {
+        subscribe();
+        try (Logs logs = Logs.of("dev.holdfast.redis")) {
+            error = "NOPERM no permissions to access a channel";
+            time.advance(Duration.ofMinutes(1));
+            assertThat(logs.warnings()).singleElement().asString().contains("NOPERM");
+        }
+    }
+
+    @Test
     void closingTheSubscriptionEndsTheRetries() {
         subscribe().close();
         time.advance(Duration.ofMinutes(1));
