@@ -3,6 +3,7 @@ package dev.holdfast.redis.lettuce;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.connection.CommandConnection;
 import dev.holdfast.redis.connection.PendingCommands;
+import dev.holdfast.redis.connection.Supervisor;
 import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisConnectionStateListener;
@@ -52,23 +53,29 @@ final class LettuceConnection implements CommandConnection {
 
     @Override
     public CompletionStage<List<String>> command(List<String> parts) {
-        return send(parts, null, false);
+        return command(parts, false);
     }
 
     @Override
     public CompletionStage<List<String>> command(List<String> parts, boolean untimed) {
-        return send(parts, null, untimed);
+        return send(parts, null, untimed, false);
+    }
+
+    @Override
+    public CompletionStage<List<String>> write(List<String> parts, boolean untimed) {
+        return send(parts, null, untimed, true);
     }
 
     @Override
     public CompletionStage<List<String>> commandThenPing(List<String> parts, String text) {
-        return send(parts, text, false);
+        return send(parts, text, false, true);
     }
 
-    private CompletionStage<List<String>> send(List<String> parts, @Nullable String ping, boolean untimed) {
+    private CompletionStage<List<String>> send(
+            List<String> parts, @Nullable String ping, boolean untimed, boolean write) {
         if (closed.get() || !connection.isOpen() || (!untimed && pendingCommands.isSilent()))
             return pendingCommands.notSent(this, closed.get());
-        LettuceCommand command = new LettuceCommand(parts, ping, untimed, pendingCommands);
+        LettuceCommand command = new LettuceCommand(parts, ping, untimed, write, pendingCommands);
         if (eventLoop == null)
             command.pending().outcome().thenRun(() -> eventLoop = ThreadExecutorMap.currentExecutor());
         try {
@@ -90,6 +97,11 @@ final class LettuceConnection implements CommandConnection {
     }
 
     @Override
+    public void reportTo(Supervisor supervisor) {
+        pendingCommands.reportTo(supervisor);
+    }
+
+    @Override
     public Optional<Executor> writer() {
         return Optional.ofNullable(eventLoop);
     }
@@ -106,7 +118,9 @@ final class LettuceConnection implements CommandConnection {
 
     @Override
     public void close() {
-        if (closed.compareAndSet(false, true)) Sockets.close(connection);
+        if (!closed.compareAndSet(false, true)) return;
+        pendingCommands.close();
+        Sockets.close(connection);
     }
 
     private final class Breaks implements RedisConnectionStateListener {
