@@ -26,7 +26,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** A store whose promotions lose nothing. An acquisition or conversion takes {@link #LATENCY}, and is refused during the wait. */
 final class PausingStore implements ReclaimingStore {
@@ -176,8 +175,14 @@ final class PausingStore implements ReclaimingStore {
     }
 
     @Override
-    public boolean probe(Stream<Subject> held) {
+    public boolean probe(Holdings held) {
         return false;
+    }
+
+    /** For tests that report cluster nodes to the known servers. */
+    @Override
+    public int slotOf(String name) {
+        return name.length();
     }
 
     @Override

@@ -4,23 +4,21 @@ import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.grace.KnownServers;
 import dev.holdfast.lock.internal.grace.KnownServers.Server;
+import dev.holdfast.lock.internal.grace.ReclaimingStore.Holdings;
 import dev.holdfast.lock.redis.ServerReport.Writes;
 import dev.holdfast.lock.spi.TimeSource;
+import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.Script;
 import dev.holdfast.redis.Slots;
 import dev.holdfast.redis.internal.ErrorReply;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashSet;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 
 /** Looks for a change of server where no request does. After a failure the next request or probe identifies it. Thread-safe. */
 @SuppressWarnings("FutureReturnValueIgnored") // the callbacks handle both outcomes
@@ -28,7 +26,7 @@ final class ServerProbes {
 
     private static final Script PROBE = CheckedScripts.load("server_probe.lua");
 
-    /** Passes the pause of a Sentinel's new primary, so that the two pauses overlap. */
+    /** Passes the pause of a Sentinel's new primary, so that the two pauses overlap. On a cluster it refreshes the topology if it is late. */
     private static final Script URGENT_PROBE = PROBE.asRenewal();
 
     private static final long BETWEEN_DISPELS = Duration.ofSeconds(1).toNanos();
@@ -38,6 +36,9 @@ final class ServerProbes {
 
     /** When each node has last passed the check, which its first replica would have failed. */
     private final Map<String, Long> checkedAt = new ConcurrentHashMap<>();
+
+    /** Each node's probes take turns among its slots that have a lease. That shows a slot that has moved since the node has reported. */
+    private final Map<String, Integer> lastProbedSlot = new ConcurrentHashMap<>();
 
     private final RedisLeaseStore store;
     private final KnownServers servers;
@@ -57,7 +58,7 @@ final class ServerProbes {
 
     /** Has every primary report, also a known one: its slots may have changed. */
     void survey() {
-        probeAll(servers.snapshot(), "");
+        probeAll(script(false), servers.snapshot(), "");
     }
 
     /** A request has succeeded, so the primaries may be identifiable again. */
@@ -68,16 +69,21 @@ final class ServerProbes {
     }
 
     void probeAll() {
+        probeAll(script(false));
+    }
+
+    private void probeAll(Script script) {
         Map<String, Server> known = servers.snapshot();
         StringBuilder listed = new StringBuilder();
         for (Server server : known.values()) if (server.isServing() || isInconclusive) listed.append(entry(server));
-        probeAll(known, listed.toString());
+        probeAll(script, known, listed.toString());
     }
 
-    private void probeAll(Map<String, Server> known, String listed) {
+    private void probeAll(Script script, Map<String, Server> known, String listed) {
         Runnable allIdentified = servers.beginProbes();
-        List<CompletableFuture<Boolean>> replies =
-                store.nodes().stream().map(node -> probe(node, known, listed)).toList();
+        List<CompletableFuture<Boolean>> replies = store.nodes().stream()
+                .map(node -> probe(node, script, known, listed))
+                .toList();
         CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new)).whenComplete((done, failure) -> {
             servers.surveyed();
             if (failure == null && replies.stream().allMatch(reply -> reply.getNow(false))) allIdentified.run();
@@ -85,9 +91,10 @@ final class ServerProbes {
         });
     }
 
-    /** Completes with whether the primary is identified and serving. */
-    private CompletableFuture<Boolean> probe(RedisTransport node, Map<String, Server> known, String listed) {
-        return Futures.ask(() -> store.runAt(node, script(), List.of(listed))).handle((reply, failure) -> {
+    /** Completes with whether the primary is identified, and another probe could show nothing more. */
+    private CompletableFuture<Boolean> probe(
+            RedisTransport node, Script script, Map<String, Server> known, String listed) {
+        return Futures.ask(() -> store.runAt(node, script, List.of(listed))).handle((reply, failure) -> {
             if (failure == null) {
                 hasReply = true;
                 return record(reply, known);
@@ -101,23 +108,29 @@ final class ServerProbes {
     }
 
     /** See {@link dev.holdfast.lock.internal.grace.ReclaimingStore#probe}. */
-    boolean probe(Stream<Subject> held) {
+    boolean probe(Holdings held) {
         if (servers.policy().probesEveryPrimary()) {
-            probeAll();
+            probeAll(script(true));
             return true;
         }
-        List<Subject> candidates = new ArrayList<>(
-                held.limit(store.server().cluster() ? Long.MAX_VALUE : 1).toList());
-        // A slot may have moved since its node has reported. A name in it shows that when its turn comes.
-        Collections.shuffle(candidates);
-        Set<String> probed = new HashSet<>();
-        for (Subject subject : candidates) {
+        Map<String, Server> known = servers.snapshot();
+        boolean hasProbed = false;
+        for (Map.Entry<String, BitSet> shard : servers.slotsByNode().entrySet()) {
+            String node = shard.getKey();
+            Server server = known.get(node);
+            if (server != null && server.isServing() && !mayHaveReplicas(server)) continue;
+            Subject subject = held.nextIn(shard.getValue(), lastProbedSlot.getOrDefault(node, -1));
+            if (subject == null) continue;
+            lastProbedSlot.put(node, slotOf(subject.name()));
             String key = KeyLayout.of(subject.kind()).heldKeys(subject.name()).get(0);
-            Server server = servers.serverOf(Slots.of(key));
-            String listed = server == null || !server.isServing() ? "" : entry(server);
-            if ((server == null || mayHaveReplicas(server)) && probed.add(listed)) probeShard(key, listed);
+            probeShard(key, server == null || !server.isServing() ? "" : entry(server));
+            hasProbed = true;
         }
-        return !probed.isEmpty();
+        return hasProbed;
+    }
+
+    int slotOf(String name) {
+        return store.server().cluster() ? Slots.of(Keys.of(name, "")) : 0;
     }
 
     private boolean mayHaveReplicas(Server server) {
@@ -134,16 +147,18 @@ final class ServerProbes {
 
     private void probeShard(String key, String listed) {
         Map<String, Server> known = servers.snapshot();
-        Futures.ask(() -> store.runAlone(script(), List.of(key), List.of(listed)))
+        Futures.ask(() -> store.runAlone(script(true), List.of(key), List.of(listed)))
                 .whenComplete((reply, failure) -> {
                     if (failure != null) servers.doubt();
                     else if (record(reply, known)) passedCheck(key);
                 });
     }
 
-    /** On a cluster it is the probe's timeout that reveals a primary that hangs. */
-    private Script script() {
-        return servers.policy().probesUrgently() && !store.server().cluster() ? URGENT_PROBE : PROBE;
+    /** Only a holder has to notice a cluster's hung primary in time. Queries of other clients would add to an overload. */
+    private Script script(boolean protectsLeases) {
+        boolean isUrgent =
+                store.server().cluster() ? protectsLeases : servers.policy().probesUrgently();
+        return isUrgent ? URGENT_PROBE : PROBE;
     }
 
     private static String entry(Server server) {
@@ -156,13 +171,12 @@ final class ServerProbes {
         if (report.isEmptyNode()) return false;
         // From 7.0 on, a server that refuses writes also refuses the probe.
         Writes writes = report.writes() == Writes.LIMITED && store.server().shebang() ? Writes.YES : report.writes();
-        isInconclusive = writes == Writes.LIMITED || writes == Writes.HIDDEN;
-        // The default would rather pause too early than hours after the promotion.
-        boolean isServing = servers.policy().needsProofOfWrites() ? writes == Writes.YES : writes != Writes.NO;
-        servers.found(report.identity(), report.shard(), isServing, sentWith);
+        boolean needsKeys = writes == Writes.LIMITED || writes == Writes.HIDDEN;
+        isInconclusive = needsKeys;
+        servers.found(report.identity(), report.shard(), writes == Writes.YES, sentWith);
         Server known = servers.snapshot().get(report.identity().node());
         return known != null
-                && known.isServing()
+                && (known.isServing() || needsKeys)
                 && known.identity().id().equals(report.identity().id());
     }
 }

@@ -5,14 +5,13 @@ import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariant: a server that replaces another gets a new {@link #epoch} before it executes anything. A lease whose last confirmed
  * request was sent in an earlier epoch was therefore confirmed by another server. With the {@linkplain GracePolicy default policy} that
- * holds only for a promotion, and only while the client is {@linkplain #isInDoubt in doubt}. Thread-safe.
+ * holds only for a promotion, and only while the client is {@linkplain #isInDoubt in doubt}. A promoted server that has not accepted a
+ * write yet outlasts the doubt, in {@link #unservedSlots}. Thread-safe.
  */
 public final class KnownServers {
 
@@ -67,22 +67,16 @@ public final class KnownServers {
     public record Server(Identity identity, int epoch, boolean isServing, long waitStart, long waitEnd) {}
 
     /** One object, so that a thread that sees a server also sees its epoch, and the reverse. */
-    private record Table(Map<String, Server> byNode, int epoch) {}
+    private record Table(Map<String, Server> byNode, Map<String, BitSet> slots, BitSet unserved, int epoch) {}
 
     private final GracePolicy policy;
     private final TimeSource time;
     private final ReentrantLock mutex = new Mutex();
-
-    /** Outside a cluster, the ids of the servers that were replaced since the last reconnect. */
-    private final Set<String> replaced = new HashSet<>();
-
     private final SlotOwners slots = new SlotOwners();
+    private final ShardingProxyDetector proxy = new ShardingProxyDetector();
+    private final Doubt doubt = new Doubt();
 
-    private final AtomicLong doubts = new AtomicLong();
-    private final AtomicLong dispelled = new AtomicLong();
-
-    private long replacedAt;
-    private volatile Table table = new Table(Map.of(), 0);
+    private volatile Table table = new Table(Map.of(), slots.copy(), new BitSet(), 0);
     private volatile boolean wasProbed;
     private volatile boolean isSurveyed;
     private final AtomicBoolean isEnabled = new AtomicBoolean(true);
@@ -99,7 +93,7 @@ public final class KnownServers {
         return policy;
     }
 
-    /** Sets the task that runs after each new epoch. It must not block. */
+    /** Sets the task that runs after each change of the table, such as a new epoch or the start of a wait. It must not block. */
     public void onChange(Runnable task) {
         onChange = task;
     }
@@ -135,22 +129,43 @@ public final class KnownServers {
 
     /** {@return the server that has last reported this slot, or the only one outside a cluster; null if there is none} */
     public @Nullable Server serverOf(int slot) {
-        mutex.lock();
-        try {
-            return table.byNode.get(slots.ownerOf(slot));
-        } finally {
-            mutex.unlock();
-        }
+        Table current = table;
+        for (Map.Entry<String, BitSet> node : current.slots.entrySet())
+            if (node.getValue().get(slot)) return current.byNode.get(node.getKey());
+        return null;
     }
 
-    /** {@return whether acquisitions and releases have to be checked} Renewals always are. */
+    /** {@return the server that has begun this epoch; null if it was replaced, or has lost its slots before it accepted a write} */
+    public @Nullable Server serverOfEpoch(int epoch) {
+        Table current = table;
+        for (Server server : current.byNode.values()) {
+            BitSet owned = current.slots.get(server.identity.node);
+            if (server.epoch == epoch) return server.isServing || (owned != null && !owned.isEmpty()) ? server : null;
+        }
+        return null;
+    }
+
+    /** {@return the slots of each node, not to be changed} The empty node has those that no cluster node has reported. */
+    public Map<String, BitSet> slotsByNode() {
+        return table.slots;
+    }
+
+    /**
+     * {@return the slots whose server has yet to accept a write, not to be changed} Requests for them have to be checked, so that the
+     * first one begins the wait. Read this before {@link #isInDoubt}, which takes over then.
+     */
+    public BitSet unservedSlots() {
+        return table.unserved;
+    }
+
+    /** {@return whether all acquisitions and releases have to be checked} Renewals always are. */
     public boolean isInDoubt() {
-        return !policy.checksOnlyInDoubt() || doubts.get() != dispelled.get();
+        return !policy.checksOnlyInDoubt() || doubt.lasts();
     }
 
     /** A request has failed, or something else suggests a change of server. */
     public void doubt() {
-        doubts.incrementAndGet();
+        doubt.raise();
     }
 
     /**
@@ -159,10 +174,15 @@ public final class KnownServers {
      * @return to be run when all of them are identified. It ends the doubts that arose before, unless a wait still lasts
      */
     public Runnable beginProbes() {
-        long before = doubts.get();
+        Runnable dispel = doubt.beginRound();
         return () -> {
-            if (table.byNode.values().stream().allMatch(server -> remaining(server) == 0))
-                dispelled.accumulateAndGet(before, Math::max);
+            // Under the mutex, because a wait that begins raises its doubt before it shows in the table.
+            mutex.lock();
+            try {
+                if (table.byNode.values().stream().allMatch(server -> remaining(server) == 0)) dispel.run();
+            } finally {
+                mutex.unlock();
+            }
         };
     }
 
@@ -182,7 +202,7 @@ public final class KnownServers {
         doubt();
         mutex.lock();
         try {
-            replaced.clear();
+            proxy.reconnected();
         } finally {
             mutex.unlock();
         }
@@ -201,16 +221,16 @@ public final class KnownServers {
             Server known = table.byNode.get(identity.node);
             // A late reply may come from the known server's predecessor.
             if (!isEnabled() || !Objects.equals(known, sentWith.get(identity.node))) return false;
-            int before = table.epoch;
+            Table before = table;
             if (identity.runId.chars().allMatch(digit -> digit == '0'))
                 disable(
                         "Redis does not show its run_id to scripts (that needs +info, and some hosted services refuse it)");
             else if (policy.needsClusterNodeIds() && identity.node.equals(identity.runId))
                 disable("Redis refuses CLUSTER NODES in scripts");
-            else if (known != null && isUnstable(known.identity, identity))
+            else if (known != null && proxy.detects(known.identity, identity, time.nanos()))
                 disable("the run_id of Redis keeps changing on one connection, as behind a sharding proxy");
-            else put(classify(known, identity, shard, isServing), shard);
-            hasChanged = table.epoch != before;
+            else put(serverAfter(known, identity, shard, isServing), shard);
+            hasChanged = !table.equals(before);
         } finally {
             mutex.unlock();
         }
@@ -218,68 +238,38 @@ public final class KnownServers {
         return isEnabled();
     }
 
-    private Server classify(@Nullable Server known, Identity identity, Shard shard, boolean isServing) {
+    private Server serverAfter(@Nullable Server known, Identity identity, Shard shard, boolean isServing) {
         long now = time.nanos();
         long end = now + policy.period().toNanos();
-        if (known != null && isSame(known.identity, identity)) {
+        List<Server> owners = slots.ownersOf(shard.slots()).stream()
+                .map(node -> Objects.requireNonNull(table.byNode.get(node)))
+                .toList();
+        ServerChange change =
+                ServerChange.of(policy, new ServerChange.Before(known, owners, wasProbed), identity, shard, now);
+        if (known != null && change == ServerChange.NONE) {
             if (!known.isServing && isServing) return new Server(identity, known.epoch, true, now, end);
             // An equal record keeps the replies valid that are still in flight.
             if (known.identity.id.equals(identity.id)) return known;
             return new Server(identity, known.epoch, known.isServing, known.waitStart, known.waitEnd);
         }
-        if (known != null && identity.node.isEmpty()) {
-            replaced.add(known.identity.id);
-            replacedAt = now;
-        }
-        if (policy.coversRestarts() ? isReplacement(known, identity, shard) : isPromotion(known, identity, shard))
-            return new Server(identity, table.epoch + 1, isServing, now, end);
+        if (known != null) proxy.replaced(known.identity, now);
+        if (change == ServerChange.COVERED) return new Server(identity, table.epoch + 1, isServing, now, end);
         // A server that the client has never met may have restarted too, which only its uptime shows.
         return new Server(identity, 0, true, now, policy.coversRestarts() ? end - identity.uptime.toNanos() : now);
     }
 
-    /** A cluster node that returns without its {@code nodes.conf} has a new id, and the slots of a node that is gone. */
-    private boolean isReplacement(@Nullable Server known, Identity found, Shard shard) {
-        return known != null
-                || (wasProbed && found.mayBePromoted())
-                || !shard.liveNodes().containsAll(slots.ownersOf(shard.slots()));
-    }
-
-    /** A restart is no promotion: programs rely on losing their leases then, and rebuild their data. */
-    private boolean isPromotion(@Nullable Server known, Identity found, Shard shard) {
-        if (known != null) return succeeds(found, known);
-        return slots.ownersOf(shard.slots()).stream()
-                .map(table.byNode::get)
-                .anyMatch(former -> former != null && succeeds(found, former));
-    }
-
-    private boolean succeeds(Identity found, Server former) {
-        return switch (found.history) {
-            case NONE -> false;
-            case REPLICA -> true;
-            // A process that already ran when the client found the former primary is not its restart.
-            case INHERITED ->
-                found.runId.equals(former.identity.runId) || found.uptime.toNanos() > time.nanos() - former.waitStart;
-        };
-    }
-
-    /** A primary also gets a new replication ID when its first replica attaches. */
-    private static boolean isSame(Identity known, Identity found) {
-        return known.runId.equals(found.runId) && (known.id.equals(found.id) || !found.mayBePromoted());
-    }
-
-    /** A proxy may hide one failover. It does not bring back a replaced primary, or hide two failovers within a second. */
-    private boolean isUnstable(Identity known, Identity found) {
-        if (replaced.isEmpty() || known.runId.equals(found.runId)) return false;
-        return replaced.contains(found.id)
-                || time.nanos() - replacedAt < Duration.ofSeconds(1).toNanos();
-    }
-
     private void put(Server server, Shard shard) {
-        if (server.epoch > table.epoch) doubt();
         Map<String, Server> next = new TreeMap<>(table.byNode);
         slots.assign(server.identity.node, shard).forEach(next::remove);
-        next.put(server.identity.node, server);
-        table = new Table(Collections.unmodifiableMap(next), Math.max(table.epoch, server.epoch));
+        Server former = next.put(server.identity.node, server);
+        boolean beginsWait = former != null && !former.isServing && server.isServing;
+        if (server.epoch > table.epoch || beginsWait) doubt();
+        Map<String, BitSet> owned = slots.copy();
+        BitSet unserved = new BitSet();
+        next.forEach((node, each) -> {
+            if (!each.isServing) unserved.or(owned.getOrDefault(node, new BitSet()));
+        });
+        table = new Table(Collections.unmodifiableMap(next), owned, unserved, Math.max(table.epoch, server.epoch));
     }
 
     /** Turns the grace period off for good, and logs that once. */

@@ -5,9 +5,10 @@ import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.spi.Reply;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One client's view of a store {@linkplain LeaseStore#withGracePeriod with a grace period}.
@@ -37,6 +38,14 @@ public interface ReclaimingStore extends LeaseStore {
         RECLAIMED,
         /** Reclaimed from holders with older grants, which were notified. */
         REPLACED
+    }
+
+    /** The names of the leases that a client would reclaim. */
+    interface Holdings {
+
+        /** {@return one in these slots, from the next slot that has any, in cyclic order; null if there is none} */
+        @Nullable
+        Subject nextIn(BitSet slots, int afterSlot);
     }
 
     /** Who holds a name, as the client that reads sees it. */
@@ -71,10 +80,12 @@ public interface ReclaimingStore extends LeaseStore {
      * Checks the primaries against the known servers, in the background. With the default policy these are only the ones that have
      * replicas and any of the names.
      *
-     * @param held what the client holds; not empty
      * @return whether anything was sent
      */
-    boolean probe(Stream<Subject> held);
+    boolean probe(Holdings held);
+
+    /** {@return the cluster slot of a name; 0 outside a cluster} */
+    int slotOf(String name);
 
     /**
      * Reads a batch of names, also during the wait. A {@linkplain Holder#RETAINING retaining} client is notified that its lock is wanted,
