@@ -170,7 +170,8 @@ class ClusterGraceTest extends GraceFixture {
         RedisServer replica = cluster.addReplica(primary);
         for (RedisServer node : cluster.servers())
             node.command("ACL", "SETUSER", "app", "on", ">secret", "~*", "&*", "+@all", "-cluster|info");
-        Locks locks = ready(withoutSetting(LettuceTransport.connect(cluster.uri().replace("//", "//app:secret@"))));
+        Locks locks =
+                ready(withoutSetting(LettuceTransport.connect(cluster.uri().replace("//", "//app:secret@"))));
         String other = nameElsewhere();
         RedisServer otherShard = cluster.primaryOf(Keys.of(other, "lock"));
         stopClock();
