@@ -86,7 +86,7 @@
     <!-- The plain build reports each module's totals and failures. The test profiles also report each class. -->
     <holdfast.totals.only>true</holdfast.totals.only>
     <!-- Tests with these tags have profiles. -->
-    <holdfast.profile.tags>topology,containers,demo,scenarios</holdfast.profile.tags>
+    <holdfast.profile.tags>topology,containers,demo,scenarios,network</holdfast.profile.tags>
     <excludedGroups>${holdfast.profile.tags},long</excludedGroups>
     <!-- The phase of Surefire executions that have long tests only. -->
     <holdfast.long.phase>none</holdfast.long.phase>
@@ -619,6 +619,17 @@
       <id>scenarios</id>
       <properties>
         <groups>scenarios</groups>
+        <excludedGroups>none</excludedGroups>
+        <holdfast.totals.only>false</holdfast.totals.only>
+        <holdfast.forks>1</holdfast.forks>
+        <holdfast.scenarios>*</holdfast.scenarios>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The same on real TCP, between network namespaces. -->
+      <id>network</id>
+      <properties>
+        <groups>network</groups>
         <excludedGroups>none</excludedGroups>
         <holdfast.totals.only>false</holdfast.totals.only>
         <holdfast.forks>1</holdfast.forks>

@@ -18,7 +18,9 @@ interface Application {
         /** Returns 0 if the lease had been lost, -1 if Redis did not reply, otherwise 1. */
         RELEASE,
         INCREMENT,
-        GET
+        GET,
+        SET_TO_1,
+        SET_TO_2
     }
 
     /** Calls with the same {@code group} and {@code connection} share a client. A durable primitive waits for {@code replicas}. */

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Clients in a JVM of their own, which can be paused or given another clock. */
+/** Clients in a JVM of their own, which can be paused, given another clock or put on another host. */
 final class ChildApplication implements Application {
 
     record Request(long id, Call call) {}
@@ -21,7 +21,15 @@ final class ChildApplication implements Application {
     private final Map<Long, CompletableFuture<Long>> pending = new ConcurrentHashMap<>();
 
     ChildApplication(String uri, Map<String, String> environment, Path log) throws IOException {
-        jvm = ChildJvm.start(log, environment, ChildJvm.SHORT_LIVED, ChildApplication.class, uri);
+        this(ChildJvm.start(log, environment, ChildJvm.SHORT_LIVED, ChildApplication.class, uri));
+    }
+
+    ChildApplication(String uri, Host host, Path log) throws IOException {
+        this(ChildJvm.startUnder(host.entry(), log, Sandbox.JVM_OPTIONS, ChildApplication.class, uri));
+    }
+
+    private ChildApplication(ChildJvm jvm) {
+        this.jvm = jvm;
         jvm.listen(Reply.class, this::complete, () -> {});
     }
 

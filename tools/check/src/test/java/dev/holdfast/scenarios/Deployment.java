@@ -22,14 +22,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Stream;
 
-/** The servers and applications of one event, and the fault that it injects. */
-final class Deployment {
+/** The servers and applications of one event on loopback, where signals and proxies imitate the faults of a network. */
+final class Deployment implements Testbed {
 
     /** Long enough that a busy machine causes no failover by itself. */
-    private static final Duration FAILURE_DETECTION = Duration.ofSeconds(3);
+    static final Duration FAILURE_DETECTION = Duration.ofSeconds(3);
 
     /** How long a primary acknowledges writes that its successor will lack. */
-    private static final Duration LOST_WINDOW = Duration.ofMillis(500);
+    static final Duration LOST_WINDOW = Duration.ofMillis(500);
 
     /** Longer than Redisson waits for a replica, including its retries. */
     private static final Duration LONG_LOST_WINDOW = Duration.ofSeconds(6);
@@ -37,29 +37,30 @@ final class Deployment {
     /** Longer than the grace period, which would hide a shorter split brain. */
     private static final Duration SPLIT = HoldfastClient.GRACE_PERIOD.plusSeconds(5);
 
-    /** Injects the fault, calls {@code begun}, and returns when the servers are available again. */
-    interface Fault {
-        void inject(Runnable begun) throws Exception;
-    }
-
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private final Runnable losingWrites;
     private Runnable replacement = () -> {};
-
-    /** The clients under test. */
-    Application subjects;
-
-    /** Their competitors, which are spared the faults of the subjects' network and process. */
-    Application rivals;
+    private Application subjects;
+    private Application rivals;
 
     /** An event that {@linkplain Event#losesWrites loses writes} runs the task when the lost window opens. */
     Deployment(Runnable losingWrites) {
         this.losingWrites = losingWrites;
     }
 
-    /** Starts everything that the event needs. */
+    @Override
+    public Application subjects() {
+        return subjects;
+    }
+
+    @Override
+    public Application rivals() {
+        return rivals;
+    }
+
+    @Override
     @SuppressWarnings("FutureReturnValueIgnored") // the resets end with their timer
-    Fault start(Event event) throws IOException {
+    public Fault start(Event event) throws IOException {
         return switch (event) {
             case STALL -> {
                 LocalRedis server = connected(server());
@@ -124,11 +125,12 @@ final class Deployment {
                     begun.run();
                 };
             }
+            default -> throw new IllegalArgumentException(event + " needs a real network");
         };
     }
 
-    /** After a failover without the old primary, durable calls fail until the new one has as many replicas. */
-    void replaceLostReplica() {
+    @Override
+    public void replaceLostReplica() {
         replacement.run();
     }
 
@@ -335,7 +337,8 @@ final class Deployment {
 
     private ChildApplication child(Event event, Map<String, String> environment) throws IOException {
         String uri = server().uri();
-        ChildApplication child = new ChildApplication(uri, environment, Report.file(Scenario.label(event) + ".log"));
+        ChildApplication child =
+                new ChildApplication(uri, environment, Report.LOOPBACK.file(Scenario.label(event) + ".log"));
         connect(child, uri);
         return child;
     }
@@ -366,7 +369,7 @@ final class Deployment {
         return resource;
     }
 
-    private static void until(Callable<Boolean> condition) {
+    static void until(Callable<Boolean> condition) {
         await().dontCatchUncaughtExceptions()
                 // Sentinel closes all connections of the replica that it promotes.
                 .ignoreException(UncheckedIOException.class)
@@ -375,12 +378,13 @@ final class Deployment {
                 .until(condition);
     }
 
-    private static void ok(LocalRedis server, String... command) {
+    static void ok(LocalRedis server, String... command) {
         String reply = server.command(command);
         if (!reply.equals("OK")) throw new IllegalStateException(String.join(" ", command) + ": " + reply);
     }
 
-    void close() throws Exception {
+    @Override
+    public void close() throws Exception {
         while (!resources.isEmpty()) resources.pop().close();
     }
 }

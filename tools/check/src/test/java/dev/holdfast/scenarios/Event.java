@@ -1,6 +1,6 @@
 package dev.holdfast.scenarios;
 
-/** What happens to the servers, the network or the application. {@link Deployment} makes it happen. */
+/** What happens to the servers, the network or the application. A {@link Testbed} makes it happen. */
 enum Event {
     STALL("Redis stalls for 6 s"),
     SHORT_RESTART("Redis restarts in 0.5 s, with its data"),
@@ -25,7 +25,12 @@ enum Event {
     MAXCLIENTS("`maxclients` is reached"),
     GC_PAUSE("the client pauses for 10 s"),
     CLOCK_STEP("the client's wall clock steps by 60 s"),
-    SHUTDOWN("the client is closed during work");
+    SHUTDOWN("the client is closed during work"),
+    CUT("the client is cut off for 15 s, with calls in flight"),
+    MOVED_ADDRESS("the primary's host vanishes, and 5 s later its address moves to a replica"),
+    SENTINEL_VANISH("Sentinel: the primary's host vanishes"),
+    FIREWALL("a firewall forgets the open connections"),
+    PACKET_LOSS("10 % of the packets are lost each way, for 30 s");
 
     final String description;
 
@@ -33,15 +38,26 @@ enum Event {
         this.description = description;
     }
 
-    /** Whether Redis may be unavailable for the default retry timeout of 10 s. A failover is, if its first election fails. */
-    boolean mayOutlastRetries() {
-        return this == RESTART || this == LONG_OUTAGE || this == HANG_AND_MOVE || electsPrimary();
+    /** Whether packets are dropped between network namespaces. The other events run on loopback. */
+    boolean isOnRealNetwork() {
+        return switch (this) {
+            case CUT, MOVED_ADDRESS, SENTINEL_VANISH, FIREWALL, PACKET_LOSS -> true;
+            default -> false;
+        };
     }
 
-    /** Whether the primary is killed or hangs, and Sentinel or the cluster replaces it. */
+    /** Whether Redis may be unavailable for the default retry timeout of 10 s. A failover is, if its first election fails. */
+    boolean mayOutlastRetries() {
+        return switch (this) {
+            case RESTART, LONG_OUTAGE, HANG_AND_MOVE, CUT, MOVED_ADDRESS, PACKET_LOSS -> true;
+            default -> electsPrimary();
+        };
+    }
+
+    /** Whether the primary is killed, hangs or vanishes, and Sentinel or the cluster replaces it. */
     boolean electsPrimary() {
         return switch (this) {
-            case SENTINEL_KILL, SENTINEL_LAG, SENTINEL_HANG, CLUSTER_KILL, CLUSTER_HANG -> true;
+            case SENTINEL_KILL, SENTINEL_LAG, SENTINEL_HANG, SENTINEL_VANISH, CLUSTER_KILL, CLUSTER_HANG -> true;
             default -> false;
         };
     }
@@ -49,7 +65,7 @@ enum Event {
     /** Whether a command may be executed without a timely reply. */
     boolean losesReplies() {
         return switch (this) {
-            case STALL, SHORT_RESTART, RESTART, EMPTY_RESTART, RESETS, SILENT_DROP -> true;
+            case STALL, SHORT_RESTART, RESTART, EMPTY_RESTART, RESETS, SILENT_DROP, CUT, FIREWALL, PACKET_LOSS -> true;
             default -> replicas() > 0;
         };
     }
@@ -67,8 +83,14 @@ enum Event {
     /** How many replicas the primary has. The event promotes one of them. */
     int replicas() {
         return switch (this) {
-            case SENTINEL_PAUSE, SENTINEL_FAILOVER, SENTINEL_KILL, SENTINEL_LAG, SENTINEL_HANG -> 2;
-            case MOVED_ENDPOINT, RESET_AND_MOVE, HANG_AND_MOVE, SPLIT_BRAIN, CLUSTER_KILL, CLUSTER_HANG -> 1;
+            case SENTINEL_PAUSE, SENTINEL_FAILOVER, SENTINEL_KILL, SENTINEL_LAG, SENTINEL_HANG, SENTINEL_VANISH -> 2;
+            case MOVED_ENDPOINT,
+                    RESET_AND_MOVE,
+                    HANG_AND_MOVE,
+                    SPLIT_BRAIN,
+                    CLUSTER_KILL,
+                    CLUSTER_HANG,
+                    MOVED_ADDRESS -> 1;
             default -> 0;
         };
     }

@@ -13,36 +13,50 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** The table of {@code docs/safety.md}: the harm that a run saw. */
+/** A table of {@code docs/safety.md}: the harm that a run saw. */
 final class EventTable {
 
     private EventTable() {}
 
-    static List<String> lines(List<Result> results) {
-        List<String> lines = new ArrayList<>(List.of(
-                "| event | Holdfast: defaults | grace period | exactly-once counter | durable lock or counter | Redisson: defaults |",
-                "| --- | --- | --- | --- | --- | --- |"));
+    /** Has only the columns that some result belongs to. */
+    static List<String> lines(String title, List<Result> results) {
+        List<Column> columns = results.stream()
+                .map(Column::of)
+                .filter(column -> column != Column.NONE)
+                .distinct()
+                .sorted()
+                .toList();
+        List<String> lines = new ArrayList<>();
+        lines.add(row(title, columns.stream().map(column -> column.heading), "Redisson: defaults"));
+        lines.add(row("---", columns.stream().map(column -> "---"), "---"));
         results.stream()
                 .collect(groupingBy(each -> each.scenario().event(), TreeMap::new, toList()))
-                .forEach((event, rows) -> lines.add("| %s | %s | %s | %s | %s | %s |"
-                        .formatted(
-                                event.description,
-                                holdfast(rows, Column.DEFAULTS),
-                                holdfast(rows, Column.GRACE_PERIOD),
-                                holdfast(rows, Column.EXACTLY_ONCE),
-                                holdfast(rows, Column.DURABLE),
-                                cell(union(rows, each -> each.redisson().keySet())))));
+                .forEach((event, rows) -> lines.add(row(
+                        event.description,
+                        columns.stream().map(column -> holdfast(rows, column)),
+                        cell(union(rows, each -> each.redisson().keySet())))));
         return lines;
     }
 
+    private static String row(String event, Stream<String> holdfast, String redisson) {
+        return "| " + event + holdfast.map(cell -> " | " + cell).collect(joining()) + " | " + redisson + " |";
+    }
+
     private enum Column {
-        DEFAULTS,
-        GRACE_PERIOD,
-        EXACTLY_ONCE,
-        DURABLE,
+        DEFAULTS("Holdfast: defaults"),
+        GRACE_PERIOD("locks and permits with a grace period"),
+        EXACTLY_ONCE("exactly-once counter"),
+        DURABLE("durable lock or counter"),
         /** The control and plain locks, whose harm would hide what the defaults protect. */
-        NONE;
+        NONE("");
+
+        final String heading;
+
+        Column(String heading) {
+            this.heading = heading;
+        }
 
         static Column of(Result row) {
             Primitive primitive = row.scenario().primitive();

@@ -11,6 +11,7 @@ import dev.holdfast.redis.jedis.JedisTransport;
 import dev.holdfast.redis.lettuce.LettuceTransport;
 import dev.holdfast.redis.redisson.RedissonTransport;
 import dev.holdfast.scenarios.Application.Call;
+import dev.holdfast.scenarios.Application.Operation;
 import dev.holdfast.scenarios.Scenario.Primitive;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
@@ -79,6 +80,10 @@ final class HoldfastClient implements Client {
                 };
             case INCREMENT -> counter(call).increment();
             case GET -> counter(call).get();
+            case SET_TO_1, SET_TO_2 -> {
+                counter(call).set(call.operation() == Operation.SET_TO_1 ? 1 : 2);
+                yield 1;
+            }
         };
     }
 

@@ -1,6 +1,7 @@
 package dev.holdfast.scenarios;
 
 import dev.holdfast.scenarios.Application.Call;
+import dev.holdfast.scenarios.Application.Operation;
 import dev.holdfast.scenarios.Scenario.Primitive;
 import java.util.List;
 import java.util.Map;
@@ -86,6 +87,10 @@ final class PeerClient implements Client {
             }
             case INCREMENT -> redisson.getAtomicLong(name).incrementAndGet();
             case GET -> redisson.getAtomicLong(name).get();
+            case SET_TO_1, SET_TO_2 -> {
+                redisson.getAtomicLong(name).set(call.operation() == Operation.SET_TO_1 ? 1 : 2);
+                yield 1;
+            }
         };
     }
 

@@ -8,18 +8,28 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Writes {@code rows.txt}, with a line per scenario, and {@code events.md}, the table of {@code docs/safety.md}. */
-final class Report {
+/** Writes {@code rows.txt}, with a line per scenario, and {@code events.md}, a table of {@code docs/safety.md}. */
+enum Report {
+    LOOPBACK("scenarios", "event"),
+    NETWORK("network", "on real TCP");
 
-    private Report() {}
+    private final String folder;
 
-    static Path file(String name) throws IOException {
-        return Files.createDirectories(Path.of("target", "scenarios")).resolve(name);
+    /** The first cell of the table, by which it is found in the manual. */
+    final String title;
+
+    Report(String folder, String title) {
+        this.folder = folder;
+        this.title = title;
     }
 
-    static void write(List<Result> results) throws IOException {
+    Path file(String name) throws IOException {
+        return Files.createDirectories(Path.of("target", folder)).resolve(name);
+    }
+
+    void write(List<Result> results) throws IOException {
         Files.write(file("rows.txt"), results.stream().map(Report::line).toList());
-        Files.write(file("events.md"), EventTable.lines(results));
+        Files.write(file("events.md"), EventTable.lines(title, results));
     }
 
     static String line(Result result) {

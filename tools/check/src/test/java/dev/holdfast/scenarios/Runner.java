@@ -5,7 +5,6 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import dev.holdfast.scenarios.Scenario.Connection;
 import dev.holdfast.scenarios.Scenario.Harm;
-import dev.holdfast.scenarios.Scenario.State;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Runs the scenarios of one event, and their Redisson counterparts, at the same time and on the same servers. */
@@ -40,13 +40,17 @@ final class Runner {
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Timeline timeline = new Timeline();
-    private final Deployment deployment = new Deployment(this::openLostWindow);
+    private final Testbed testbed;
     private final List<Trial> trials = new ArrayList<>();
 
-    private Runner() {}
+    private Runner(Function<Runnable, Testbed> testbeds) {
+        testbed = testbeds.apply(this::openLostWindow);
+    }
 
-    static List<Result> run(Event event, List<Scenario> scenarios) throws Exception {
-        Runner runner = new Runner();
+    /** {@code testbeds} gets the task that an event which {@linkplain Event#losesWrites loses writes} runs when that begins. */
+    static List<Result> run(Event event, List<Scenario> scenarios, Function<Runnable, Testbed> testbeds)
+            throws Exception {
+        Runner runner = new Runner(testbeds);
         try {
             runner.play(runner.start(event, scenarios));
             Map<Scenario, Map<Harm, String>> harms = new HashMap<>();
@@ -56,17 +60,17 @@ final class Runner {
                     .toList();
         } finally {
             runner.threads.shutdownNow();
-            runner.deployment.close();
+            runner.testbed.close();
         }
     }
 
-    private Deployment.Fault start(Event event, List<Scenario> scenarios) throws Exception {
+    private Testbed.Fault start(Event event, List<Scenario> scenarios) throws Exception {
         STARTING.lock();
         try {
-            Deployment.Fault fault = deployment.start(event);
+            Testbed.Fault fault = testbed.start(event);
             Stream.concat(scenarios.stream(), scenarios.stream().map(Scenario::peer))
                     .distinct()
-                    .forEach(each -> trials.add(new Trial(each, deployment, timeline)));
+                    .forEach(each -> trials.add(new Trial(each, testbed, timeline)));
             for (Trial trial : trials) finish(begin(List.of(trial), Trial::connect));
             finish(begin(withGracePeriod(false), Trial::warmUp));
             return fault;
@@ -75,7 +79,7 @@ final class Runner {
         }
     }
 
-    private void play(Deployment.Fault fault) throws Exception {
+    private void play(Testbed.Fault fault) throws Exception {
         // These clients wait until their server is one period old, which need not delay the others.
         List<Future<?>> warmingUp = begin(withGracePeriod(true), Trial::warmUp);
         SECONDS.sleep(IDLE_SECONDS);
@@ -85,7 +89,7 @@ final class Runner {
         SECONDS.sleep(QUEUEING_SECONDS);
         fault.inject(timeline.begun()::reach);
         timeline.over().reach();
-        deployment.replaceLostReplica();
+        testbed.replaceLostReplica();
         finish(running);
     }
 
@@ -93,7 +97,7 @@ final class Runner {
     private void openLostWindow() {
         timeline.losingWrites().reach();
         for (Trial trial : trials)
-            if (trial.scenario.state() == State.RARELY_USED && trial.scenario.connection() != Connection.PEER)
+            if (trial.scenario.state().losesGrant() && trial.scenario.connection() != Connection.PEER)
                 trial.rareGrant.orTimeout(1, MINUTES).join();
     }
 

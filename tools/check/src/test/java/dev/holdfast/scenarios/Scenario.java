@@ -5,6 +5,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** One row of the table. Its name is {@code event/state/connection/primitive}, such as {@code stall/holding/jedis/lock}. */
 record Scenario(Event event, State state, Connection connection, Primitive primitive) {
@@ -30,7 +31,18 @@ record Scenario(Event event, State state, Connection connection, Primitive primi
         /** Connects long before the event, and makes its first call after it. */
         FIRST_CALL,
         /** Serves requests on a {@link RequestPool} throughout the event, and makes one call after it. */
-        SERVING
+        SERVING,
+        /** Like {@link #RARELY_USED}, but the rival is idle until the event is over, so it is not stuck in a reconnect. */
+        LATE_RIVAL,
+        /** Calls {@code tryAcquire()} as soon as the event has begun, and never again. Much later, the name must be free. */
+        GIVING_UP,
+        /** Calls {@code set(1)} as soon as the event has begun, and {@code set(2)} after it. Much later, the value must be 2. */
+        OVERWRITING;
+
+        /** Whether the subject's grant is among the writes that the event loses. */
+        boolean losesGrant() {
+            return this == RARELY_USED || this == LATE_RIVAL;
+        }
     }
 
     enum Connection {
@@ -88,7 +100,7 @@ record Scenario(Event event, State state, Connection connection, Primitive primi
     enum Harm {
         SECOND_HOLDER,
         LOST_LEASE,
-        /** A call hung, or threw and is none of the next four. */
+        /** A call hung, or threw and is none of the next five. */
         FAILED_CALL,
         /** A call threw while Redis had been unavailable for about 10 s or more. */
         TIMEOUT,
@@ -98,32 +110,42 @@ record Scenario(Event event, State state, Connection connection, Primitive primi
         UNKNOWN_RELEASE,
         /** An increment failed with the warning that it may have counted. */
         UNKNOWN_INCREMENT,
+        /** A {@code set} failed with the warning that it may have been executed. */
+        UNKNOWN_WRITE,
         /** The latest acknowledged increments were undone, so their values are returned twice. */
         LOST_INCREMENT,
         /** A value that neither unknown nor lost increments explain. */
         WRONG_COUNT,
+        /** A {@code set} that had failed was executed later, and undid a confirmed one. */
+        LATE_WRITE,
+        /** An acquisition that had failed was executed later, so the name is taken for nobody. */
+        ORPHANED_LOCK,
         BLOCKED_LOCK,
         /** Calls occupy all threads of a pool, so that requests which need no Redis wait too. */
         FULL_POOL
     }
 
-    /** All combinations that make sense, for Holdfast. */
+    /** All combinations that make sense on loopback, for Holdfast. */
     static List<Scenario> all() {
+        return combinations().filter(Scenario::makesSense).toList();
+    }
+
+    /** All combinations for Holdfast, whether they make sense or not. */
+    static Stream<Scenario> combinations() {
         List<Scenario> all = new ArrayList<>();
         for (Event event : Event.values())
             for (State state : State.values())
                 for (Connection connection : EnumSet.complementOf(EnumSet.of(Connection.PEER)))
                     for (Primitive primitive : Primitive.values())
                         all.add(new Scenario(event, state, connection, primitive));
-        return all.stream().filter(Scenario::makesSense).toList();
+        return all.stream();
     }
 
     /**
      * The scenarios that match any of the patterns. A pattern is a name in which each part may be {@code *} or have
      * alternatives, as in {@code stall/holding|waiting}. Omitted parts match everything.
      */
-    static List<Scenario> matching(List<String> patterns) {
-        List<Scenario> all = all();
+    static List<Scenario> matching(List<Scenario> all, List<String> patterns) {
         return patterns.stream()
                 .flatMap(pattern -> {
                     Pattern regex =
@@ -139,6 +161,9 @@ record Scenario(Event event, State state, Connection connection, Primitive primi
     }
 
     private boolean makesSense() {
+        if (event.isOnRealNetwork()) return false;
+        // These states need a kernel that retransmits into a black hole.
+        if (state == State.LATE_RIVAL || state == State.GIVING_UP || state == State.OVERWRITING) return false;
         boolean needsLease = state == State.HOLDING || state == State.WAITING || state == State.RELEASING;
         if (primitive.isCounter() && (needsLease || state == State.LONG_HOLDS)) return false;
         if (state == State.RARELY_USED) return event.losesWrites() && !primitive.isCounter() && !primitive.isDurable();

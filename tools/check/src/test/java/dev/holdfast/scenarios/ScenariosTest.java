@@ -42,7 +42,8 @@ final class ScenariosTest {
     @Tag("gate")
     List<DynamicTest> holdfastSurvives() throws IOException {
         String selection = System.getProperty("holdfast.scenarios", "gate");
-        List<Scenario> scenarios = selection.equals("gate") ? gate() : Scenario.matching(List.of(selection.split(",")));
+        List<Scenario> scenarios =
+                selection.equals("gate") ? gate() : Scenario.matching(Scenario.all(), List.of(selection.split(",")));
         Map<Event, List<Scenario>> byEvent =
                 scenarios.stream().collect(groupingBy(Scenario::event, TreeMap::new, toList()));
         ExecutorService events = Executors.newFixedThreadPool(
@@ -52,11 +53,11 @@ final class ScenariosTest {
         List<Result> reported = new ArrayList<>();
         List<DynamicTest> tests = new ArrayList<>();
         byEvent.forEach((event, rows) -> {
-            Future<List<Result>> results =
-                    (event == Event.HANG_AND_MOVE ? hang : events).submit(() -> Runner.run(event, rows));
+            Future<List<Result>> results = (event == Event.HANG_AND_MOVE ? hang : events)
+                    .submit(() -> Runner.run(event, rows, Deployment::new));
             tests.add(dynamicTest(Scenario.label(event), () -> {
                 reported.addAll(results.get());
-                Report.write(reported);
+                Report.LOOPBACK.write(reported);
                 assertPassed(results.get());
                 assertGrantsWereLost(results.get());
             }));
@@ -73,10 +74,16 @@ final class ScenariosTest {
 
     @Test
     void theManualShowsEveryEventAndOnlyToleratedHarm() throws IOException {
-        List<String> worst = EventTable.lines(Scenario.all().stream()
-                .map(each -> new Result(
-                        each, Tolerance.of(each).stream().collect(toMap(harm -> harm, harm -> "")), Map.of()))
-                .toList());
+        assertManualShows(Report.LOOPBACK, Scenario.all());
+    }
+
+    static void assertManualShows(Report report, List<Scenario> scenarios) throws IOException {
+        List<String> worst = EventTable.lines(
+                report.title,
+                scenarios.stream()
+                        .map(each -> new Result(
+                                each, Tolerance.of(each).stream().collect(toMap(harm -> harm, harm -> "")), Map.of()))
+                        .toList());
         List<String> manual = Files.readAllLines(Path.of("../../docs/safety.md")).stream()
                 .dropWhile(line -> !line.equals(worst.get(0)))
                 .takeWhile(line -> !line.isEmpty())
@@ -96,7 +103,7 @@ final class ScenariosTest {
     }
 
     /** Otherwise the lost window was missed, and the other rows prove nothing. */
-    private static void assertGrantsWereLost(List<Result> results) {
+    static void assertGrantsWereLost(List<Result> results) {
         List<Result> controls = results.stream()
                 .filter(each -> each.scenario().primitive() == Primitive.UNPROTECTED_LOCK)
                 .toList();
@@ -113,7 +120,7 @@ final class ScenariosTest {
                 .toList();
     }
 
-    private static void assertPassed(List<Result> results) {
+    static void assertPassed(List<Result> results) {
         String failures = results.stream()
                 .filter(each -> !each.passed())
                 .map(Report::line)
@@ -123,10 +130,12 @@ final class ScenariosTest {
 
     private static List<Scenario> gate() throws IOException {
         try (InputStream in = ScenariosTest.class.getResourceAsStream("gate.txt")) {
-            return Scenario.matching(new String(in.readAllBytes(), UTF_8)
-                    .lines()
-                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                    .toList());
+            return Scenario.matching(
+                    Scenario.all(),
+                    new String(in.readAllBytes(), UTF_8)
+                            .lines()
+                            .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                            .toList());
         }
     }
 }

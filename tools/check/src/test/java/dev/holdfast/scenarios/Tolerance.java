@@ -8,6 +8,7 @@ import static dev.holdfast.scenarios.Scenario.Harm.SECOND_HOLDER;
 import static dev.holdfast.scenarios.Scenario.Harm.TIMEOUT;
 import static dev.holdfast.scenarios.Scenario.Harm.UNKNOWN_INCREMENT;
 import static dev.holdfast.scenarios.Scenario.Harm.UNKNOWN_RELEASE;
+import static dev.holdfast.scenarios.Scenario.Harm.UNKNOWN_WRITE;
 
 import dev.holdfast.scenarios.Scenario.Harm;
 import dev.holdfast.scenarios.Scenario.Primitive;
@@ -34,9 +35,10 @@ final class Tolerance {
         if (event == Event.EMPTY_RESTART && scenario.state() != State.IDLE && scenario.state() != State.FIRST_CALL)
             return harms;
         switch (scenario.state()) {
-            case CALLING, BUSY, LONG_HOLDS, RARELY_USED -> {}
+            case CALLING, BUSY, LONG_HOLDS, RARELY_USED, LATE_RIVAL -> {}
             case RELEASING -> harms.retainAll(Set.of(UNKNOWN_RELEASE));
-            case SERVING -> harms.retainAll(Set.of(TIMEOUT));
+            case SERVING, GIVING_UP -> harms.retainAll(Set.of(TIMEOUT));
+            case OVERWRITING -> harms = EnumSet.of(TIMEOUT, UNKNOWN_WRITE);
             case HOLDING, WAITING, IDLE, FIRST_CALL -> harms.clear();
         }
         return harms;
@@ -52,7 +54,8 @@ final class Tolerance {
         if (primitive.isDurable()) harms.add(primitive.isCounter() ? UNKNOWN_INCREMENT : REFUSAL);
         if (!event.losesWrites() || primitive.hasGracePeriod()) return harms;
         // By default, holders reclaim their leases after a promotion. Plain locks do not.
-        if (event.electsPrimary() && (primitive == Primitive.LOCK || primitive == Primitive.SEMAPHORE)) return harms;
+        boolean reclaims = event.electsPrimary() || event == Event.MOVED_ADDRESS;
+        if (reclaims && (primitive == Primitive.LOCK || primitive == Primitive.SEMAPHORE)) return harms;
         // The lost writes may include the session by which Redis deduplicates a retry.
         if (primitive.isCounter()) harms.add(UNKNOWN_INCREMENT);
         if (!primitive.isDurable())

@@ -38,8 +38,17 @@ final class Trial {
     /** How long a client may take to reconnect, and to wait out its pause at a new primary. */
     private static final Duration RECOVERY = Duration.ofSeconds(3);
 
+    /** Where packets are dropped, a client without a lease first waits this long for a connection to the dead host. */
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+
     /** This long after a promotion, the old primary still acknowledges writes. */
     private static final Duration HAND_OVER = Duration.ofMillis(300);
+
+    /**
+     * By then a closed socket has delivered what it was sending when the cut began, and a lease from that has not expired.
+     * Linux doubles its retransmission timeout from 0.2 s, so it sends after about 13 and 26 s.
+     */
+    private static final Duration RETRANSMISSION = Duration.ofSeconds(20);
 
     /** The first hold takes twice this, to outlast Holdfast's pause at a new primary, which hides the loss of a shorter one. */
     private static final long LONG_WORK_MILLIS = 3000;
@@ -59,14 +68,14 @@ final class Trial {
     private final Actor subject;
     private final Actor rival;
 
-    Trial(Scenario scenario, Deployment deployment, Timeline timeline) {
+    Trial(Scenario scenario, Testbed testbed, Timeline timeline) {
         this.scenario = scenario;
         this.timeline = timeline;
         name = Deployment.name(scenario.toString());
-        subject = new Actor(deployment.subjects, group(), scenario.connection());
+        subject = new Actor(testbed.subjects(), group(), scenario.connection());
         rival = new Actor(
-                deployment.rivals,
-                scenario.primitive().isExactlyOnce() ? "patient" : "rival",
+                testbed.rivals(),
+                rivalGroup(),
                 scenario.connection() == Connection.PEER ? Connection.PEER : Connection.BUILT_IN);
     }
 
@@ -75,13 +84,18 @@ final class Trial {
         if (scenario.primitive().isExactlyOnce()) return "patient";
         return switch (scenario.state()) {
             case IDLE, FIRST_CALL -> name;
-            case RARELY_USED, RELEASING -> scenario.state().name();
+            case RARELY_USED, LATE_RIVAL, RELEASING -> scenario.state().name();
             // Connecting takes most of the CPU time, and the two states above cover quiet clients.
             default ->
                 scenario.primitive().hasGracePeriod()
                         ? "active"
                         : scenario.state().name();
         };
+    }
+
+    private String rivalGroup() {
+        if (scenario.primitive().isExactlyOnce()) return "patient";
+        return scenario.state() == State.LATE_RIVAL ? "late" : "rival";
     }
 
     void connect() throws Exception {
@@ -100,8 +114,9 @@ final class Trial {
         switch (scenario.state()) {
             case HOLDING, RELEASING -> subject.hold();
             case WAITING, LONG_HOLDS -> rival.hold();
-            case CALLING, SERVING -> subject.use(Operation.ACQUIRE);
-            case BUSY, RARELY_USED, IDLE, FIRST_CALL -> {}
+            case CALLING, SERVING, GIVING_UP -> subject.use(Operation.ACQUIRE);
+            case OVERWRITING -> subject.require(Operation.SET_TO_1);
+            case BUSY, RARELY_USED, LATE_RIVAL, IDLE, FIRST_CALL -> {}
         }
         tally.replicated();
     }
@@ -137,7 +152,7 @@ final class Trial {
                 rival.keepBusy(LONG_WORK_MILLIS);
                 other.get();
             }
-            case RARELY_USED -> {
+            case RARELY_USED, LATE_RIVAL -> {
                 timeline.losingWrites().await(Duration.ZERO);
                 if (subject.call(Operation.ACQUIRE).isPresent()) {
                     subject.enter();
@@ -149,6 +164,14 @@ final class Trial {
                 RequestPool.serve(timeline, witness, subject::request);
                 timeline.over().await(SETTLE);
                 subject.use(Operation.TRY_ACQUIRE);
+            }
+            case GIVING_UP -> {
+                giveUp();
+                return;
+            }
+            case OVERWRITING -> {
+                overwrite();
+                return;
             }
             case IDLE, FIRST_CALL -> {
                 timeline.over().await(SETTLE);
@@ -162,9 +185,33 @@ final class Trial {
         else if (!witness.harms().containsKey(Harm.BLOCKED_LOCK)) intrude(end);
     }
 
+    private void giveUp() throws Exception {
+        timeline.begun().await(Duration.ZERO);
+        subject.use(Operation.TRY_ACQUIRE);
+        timeline.over().await(RETRANSMISSION);
+        if (rival.require(Operation.TRY_ACQUIRE) == 0)
+            witness.record(Harm.ORPHANED_LOCK, "the rival is refused, although nobody holds the name");
+    }
+
+    private void overwrite() throws Exception {
+        timeline.begun().await(Duration.ZERO);
+        subject.call(Operation.SET_TO_1);
+        timeline.over().await(Duration.ZERO);
+        while (subject.call(Operation.SET_TO_2).isEmpty()) {
+            if (isOverdue(timeline.over())) return;
+            MILLISECONDS.sleep(RETRY_MILLIS);
+        }
+        timeline.over().await(RETRANSMISSION);
+        long value = rival.require(Operation.GET);
+        if (value != 2) witness.record(Harm.LATE_WRITE, "the value is " + value + " after a confirmed set(2)");
+    }
+
     private void releaseAfter(Moment start, Duration hold, ExecutorService threads) throws Exception {
         Moment released = new Moment();
-        Future<?> intruder = threads.submit(() -> intrude(released));
+        Future<?> intruder = threads.submit(() -> {
+            if (scenario.state() == State.LATE_RIVAL) timeline.over().await(Duration.ZERO);
+            return intrude(released);
+        });
         start.await(hold);
         subject.release();
         released.reach();
@@ -198,9 +245,11 @@ final class Trial {
         boolean unknown = failure.contains("OutcomeUnknownException") || scenario.connection() == Connection.PEER;
         boolean unconfirmed = failure.contains("DurabilityException");
         if (operation == Operation.INCREMENT && (unknown || unconfirmed)) return Harm.UNKNOWN_INCREMENT;
+        if (unknown && (operation == Operation.SET_TO_1 || operation == Operation.SET_TO_2)) return Harm.UNKNOWN_WRITE;
         if (unconfirmed) return Harm.REFUSAL;
+        Duration recovery = scenario.event().isOnRealNetwork() ? RECOVERY.plus(CONNECT_TIMEOUT) : RECOVERY;
         boolean longOutage =
-                timeline.begun().isPast(RETRIES) && !timeline.over().isPast(RECOVERY);
+                timeline.begun().isPast(RETRIES) && !timeline.over().isPast(recovery);
         return longOutage && (unknown || failure.contains("BackendUnavailableException"))
                 ? Harm.TIMEOUT
                 : Harm.FAILED_CALL;
@@ -279,9 +328,9 @@ final class Trial {
             if (outcome == 0) blame(Harm.LOST_LEASE, "reported by the release");
         }
 
-        /** A step of the setup, without which the scenario has no verdict. */
-        void require(Operation operation) throws Exception {
-            submit(operation, name).get();
+        /** A step without which the scenario has no verdict. */
+        long require(Operation operation) throws Exception {
+            return submit(operation, name).get();
         }
 
         /** The result, or empty if the call fails or is overdue. */

@@ -68,10 +68,25 @@ public final class ChildJvm implements AutoCloseable {
             Class<?> main,
             String... arguments)
             throws IOException {
+        return launch(List.of(), log, environment, command(options, main, arguments));
+    }
+
+    /**
+     * Starts the JVM through another program, which has to pass on its standard streams. Signals go to that program.
+     *
+     * @param wrapper all that precedes {@code java} on the command line, such as {@code nsenter} and its options
+     */
+    public static ChildJvm startUnder(
+            List<String> wrapper, Path log, List<String> options, Class<?> main, String... arguments)
+            throws IOException {
+        return launch(wrapper, log, Map.of(), command(options, main, arguments));
+    }
+
+    private static List<String> command(List<String> options, Class<?> main, String... arguments) {
         List<String> command = new ArrayList<>(options);
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
         command.addAll(List.of(arguments));
-        return launch(log, environment, command);
+        return command;
     }
 
     /**
@@ -81,12 +96,13 @@ public final class ChildJvm implements AutoCloseable {
      * @param command all that follows {@code java} on the command line
      */
     public static ChildJvm start(@Nullable Path log, List<String> command) throws IOException {
-        return launch(log, Map.of(), command);
+        return launch(List.of(), log, Map.of(), command);
     }
 
-    private static ChildJvm launch(@Nullable Path log, Map<String, String> environment, List<String> command)
+    private static ChildJvm launch(
+            List<String> wrapper, @Nullable Path log, Map<String, String> environment, List<String> command)
             throws IOException {
-        List<String> all = new ArrayList<>();
+        List<String> all = new ArrayList<>(wrapper);
         all.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         all.addAll(command);
         ProcessBuilder builder = new ProcessBuilder(all);
