@@ -21,11 +21,13 @@ jobs:
         tests:
           - mvn verify -Ptopologies
           - mvn test -Pscenarios -pl tools/check -am
+          - mvn test -Pnetwork -pl tools/check -am
           - mvn verify -Pcontainers
           - mvn verify -Pdemo
           - mvn verify -Pepoll
           - mvn verify -Pframeworks -pl examples/quarkus,examples/micronaut
           - mvn surefire:test -pl counters -Dtest=RedisFleetTest -Dholdfast.fleet=true
+          - mvn surefire:test -Pfull -pl lock-redis -Dtest=FullServerTest
           - mvn surefire:test -pl examples -Dtest=RealTrackTest -Dholdfast.races=all
           - mvn surefire:test -pl lock-core -Dtest='MariaGatesTest*'
           - mvn surefire:test -Pfull -pl lock-core -Dtest=SimulationTest -Dholdfast.simulation.seeds=2400
@@ -62,6 +64,17 @@ jobs:
         run: sudo apt-get install -y -qq --no-install-recommends prometheus
       - if: contains(matrix.tests, 'Maria')
         run: sudo apt-get install -y -qq --no-install-recommends mariadb-server
+      # Ubuntu denies user namespaces to ordinary users.
+      - if: contains(matrix.tests, '-Pnetwork')
+        run: |
+          sudo apt-get install -y -qq --no-install-recommends iproute2 nftables
+          sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      # Unlike the system's Redis, 8.8 refuses SUBSCRIBE when it is out of memory. The runner has Miniconda.
+      - if: contains(matrix.tests, 'FullServerTest')
+        run: |
+          "$CONDA/bin/conda" create -y -q -p "$RUNNER_TEMP/redis" --override-channels -c conda-forge redis-server=8.8
+          "$RUNNER_TEMP/redis/bin/redis-server" --version
+          echo "$RUNNER_TEMP/redis/bin" >> "$GITHUB_PATH"
       - if: contains(matrix.tests, 'surefire') || contains(matrix.tests, '-Pframeworks')
         run: mvn install -DskipTests
       - run: ${{ matrix.tests }}
