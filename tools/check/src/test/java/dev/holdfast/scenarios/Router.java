@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * The network namespace of the {@link Sandbox}, which links its hosts to each other and to nothing else.
@@ -49,7 +50,7 @@ final class Router {
     }
 
     void isolate(Host host) {
-        onPacketsOf(host, "drop");
+        onPacketsOf(host, "counter drop");
     }
 
     /**
@@ -68,7 +69,7 @@ final class Router {
     }
 
     void losePackets(Host host, int percent) {
-        onPacketsOf(host, "numgen random mod 100 < " + percent + " drop");
+        onPacketsOf(host, "numgen random mod 100 < " + percent + " counter drop");
     }
 
     /** Passes only the connections that are opened from now on. */
@@ -77,7 +78,11 @@ final class Router {
         onPacketsOf(host, "ct mark != 1 drop");
     }
 
+    /** Ends an isolation or a packet loss. Throws if it has hit nothing, since the run would then prove nothing. */
     void heal() {
+        if (!Pattern.compile("packets [1-9]")
+                .matcher(shell("nft list chain ip router faults"))
+                .find()) throw new IllegalStateException("the fault dropped no packet");
         nft("flush chain ip router faults");
     }
 

@@ -198,7 +198,10 @@ final class Trial {
         subject.call(Operation.SET_TO_1);
         timeline.over().await(Duration.ZERO);
         while (subject.call(Operation.SET_TO_2).isEmpty()) {
-            if (isOverdue(timeline.over())) return;
+            if (isOverdue(timeline.over())) {
+                witness.record(Harm.FAILED_CALL, "set(2) is never confirmed");
+                return;
+            }
             MILLISECONDS.sleep(RETRY_MILLIS);
         }
         timeline.over().await(RETRANSMISSION);
