@@ -139,6 +139,24 @@ public abstract class LockFairnessContract extends Contract {
         assertThat(since(began)).isLessThan(leases(1.1).plus(fixture.slack()));
     }
 
+    /** A free name does not prove that its waiters are dead, so a try offers it to the first of them. */
+    @Test
+    void eachVanishedWaiterCostsAtMostOneTry() {
+        realTimeClaim = Duration.ofMillis(100);
+        List<Peer> waiters = List.of(peer(), peer(), peer());
+        Peer holder = peer();
+        holder.take(name, renewed());
+        for (Peer waiter : waiters) queue(waiter, "vanished");
+        waiters.forEach(Peer::vanish);
+        holder.vanish();
+        fixture.passes(leases(1.1));
+        Peer trying = peer();
+        for (int refused = 1; trying.lock(name, renewed()).tryAcquire().isEmpty(); refused++) {
+            assertThat(refused).isLessThanOrEqualTo(waiters.size());
+            fixture.passes(realTimeClaim.multipliedBy(2));
+        }
+    }
+
     /** @param waited for how many ms the others have waited: they ask by themselves at first, and are told later on */
     @ParameterizedTest
     @ValueSource(ints = {0, 100, 400})
