@@ -87,6 +87,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- For the commands of docs/production.md. -->
+      <groupId>dev.holdfast</groupId>
+      <artifactId>holdfast-cli</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- Without a binding, SLF4J prints a warning in each JVM. -->
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>

@@ -6,11 +6,17 @@ import dev.holdfast.rig.Ports;
 import dev.holdfast.rig.ServerProcess;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.SslOptions;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.sync.RedisCommands;
+import io.lettuce.core.codec.StringCodec;
+import io.lettuce.core.output.ObjectOutput;
+import io.lettuce.core.protocol.CommandArgs;
+import io.lettuce.core.protocol.ProtocolKeyword;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -69,12 +75,41 @@ final class ProductionServer implements AutoCloseable {
     /** Runs commands as the operator, on a new connection: a failover closes the open ones. */
     <T> T run(Function<RedisCommands<String, String>, T> commands) {
         if (!process.isAlive()) throw new AssertionError("the server has exited: " + process.lastWords());
-        RedisURI uri = RedisURI.Builder.redis("localhost", port)
-                .withSsl(true)
-                .withAuthentication("operator", password)
-                .build();
-        try (StatefulRedisConnection<String, String> connection = operator.connect(uri)) {
+        try (StatefulRedisConnection<String, String> connection = connect("operator", password)) {
             return commands.apply(connection.sync());
+        }
+    }
+
+    /** Runs a command as it is typed into {@code redis-cli}, and throws if it fails. */
+    void type(String line) {
+        List<String> words = List.of(line.split(" "));
+        ProtocolKeyword command = new Keyword(words.get(0));
+        CommandArgs<String, String> arguments =
+                new CommandArgs<>(StringCodec.UTF8).addValues(words.subList(1, words.size()));
+        run(redis -> redis.dispatch(command, new ObjectOutput<>(StringCodec.UTF8), arguments));
+    }
+
+    boolean accepts(String user, String password) {
+        try {
+            connect(user, password).close();
+            return true;
+        } catch (RedisConnectionException e) {
+            if (String.valueOf(e.getCause()).contains("WRONGPASS")) return false;
+            throw e;
+        }
+    }
+
+    private StatefulRedisConnection<String, String> connect(String user, String password) {
+        return operator.connect(RedisURI.Builder.redis("localhost", port)
+                .withSsl(true)
+                .withAuthentication(user, password)
+                .build());
+    }
+
+    private record Keyword(String word) implements ProtocolKeyword {
+        @Override
+        public byte[] getBytes() {
+            return word.getBytes(StandardCharsets.US_ASCII);
         }
     }
 
@@ -84,6 +119,11 @@ final class ProductionServer implements AutoCloseable {
 
     void kill() {
         process.kill();
+    }
+
+    void restart() {
+        process.kill();
+        process.restart();
     }
 
     @Override
