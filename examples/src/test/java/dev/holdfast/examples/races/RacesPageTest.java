@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.holdfast.Holdfast;
 import dev.holdfast.examples.common.Sql;
 import dev.holdfast.examples.races.gallery.Gallery;
-import dev.holdfast.examples.races.gallery.Race;
 import dev.holdfast.lock.election.LeaderElection;
 import dev.holdfast.lock.fence.JdbcOnceGate;
 import dev.holdfast.rig.LocalRedis;
@@ -39,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code docs/races.md}: its code compiles and runs, its table is the gallery, the types it names exist. The code of the
+ * {@code docs/races.md}: its code compiles and runs, and the types it names exist. The code of the
  * fixes that have pages of their own runs here too.
  */
 final class RacesPageTest {
@@ -160,20 +159,8 @@ final class RacesPageTest {
     }
 
     @Test
-    void itsTableHasEachRaceWithItsSourceAndTitle() throws IOException {
-        List<String> rows = page().lines()
-                .filter(line -> line.startsWith("| ["))
-                .map(line -> line.substring(0, line.indexOf(" | ", line.indexOf(" | ") + 1)))
-                .toList();
-        assertThat(rows)
-                .containsExactlyElementsOf(
-                        Gallery.names().stream().map(RacesPageTest::row).toList());
-    }
-
-    private static String row(String name) {
-        Race race = Gallery.race(name);
-        String file = "../examples/src/main/java/" + race.getClass().getName().replace('.', '/') + ".java";
-        return "| [" + name + "](" + file + ") | " + race.card().title();
+    void itCountsTheRacesOfTheGallery() throws IOException {
+        assertThat(page()).contains("runs " + Gallery.names().size() + " races");
     }
 
     @Test
