@@ -58,7 +58,9 @@ class ReadmeTest {
         return JAVA.matcher(readme())
                 .results()
                 .map(MatchResult::group)
-                .map(block -> block.substring(8, block.length() - 3));
+                .map(block -> block.substring(8, block.length() - 3))
+                // Needs Spring, so CodeBlocksTest compiles it.
+                .filter(piece -> !piece.startsWith("@"));
     }
 
     @ParameterizedTest
@@ -93,6 +95,34 @@ class ReadmeTest {
     }
 
     @Test
+    void itsFaultsShowTheHarmToLocksThatTheSafetyPageShows() throws IOException {
+        List<String> safety = Files.readAllLines(root().resolve("docs/safety.md"));
+        List<String> rows = readme().lines()
+                .dropWhile(line -> !line.startsWith("| fault |"))
+                .takeWhile(line -> line.startsWith("|"))
+                .skip(2)
+                .toList();
+        assertThat(rows).hasSizeGreaterThanOrEqualTo(5).allSatisfy(row -> {
+            String fault = row.substring(0, row.indexOf(" | ") + 3);
+            List<String> cells = List.of(safety.stream()
+                    .filter(line -> line.startsWith(fault))
+                    .findFirst()
+                    .orElseThrow()
+                    .split("\\|"));
+            assertThat(row.replaceAll(" \\(ok with .*?\\)\\)", ""))
+                    .isEqualTo(fault + toLocks(cells.get(2)) + " | " + toLocks(cells.get(cells.size() - 1)) + " |");
+            if (row.contains("(ok with")) assertThat(toLocks(cells.get(3))).isEqualTo("ok");
+        });
+    }
+
+    private static String toLocks(String harm) {
+        List<String> found = Stream.of("second holder", "lost lease", "blocked lock")
+                .filter(harm::contains)
+                .toList();
+        return found.isEmpty() ? "ok" : String.join(", ", found);
+    }
+
+    @Test
     void aPieceThatIsWrongWouldBeFound() {
         assertThat(errors("holdfast.lock(42).acquire();")).isNotEmpty();
     }
@@ -100,7 +130,7 @@ class ReadmeTest {
     @Test
     void itsFirstScreenLinksToTheLimitationsAndHasTheTwoCommands() throws IOException {
         List<String> lines = readme().lines().toList();
-        assertThat(lines).hasSizeLessThanOrEqualTo(200).contains("## Limitations");
+        assertThat(lines).hasSizeLessThan(150).contains("## How it works", "## Limitations");
         assertThat(String.join("\n", lines.subList(0, 50)))
                 .contains("](#limitations)")
                 .contains("`./demo`")

@@ -89,6 +89,24 @@ final class CodeBlocksTest {
     }
 
     @Test
+    void theAnnotatedMethodOfTheReadmeCompiles() throws IOException {
+        String method = JAVA.matcher(Files.readString(TOP.resolve("README.md")))
+                .results()
+                .map(block -> block.group(1))
+                .filter(block -> block.startsWith("@"))
+                .findFirst()
+                .orElseThrow();
+        String service = """
+                import dev.holdfast.spring.Locked;
+                import org.springframework.transaction.annotation.Transactional;
+                class Shipping {
+                    interface Orders { void ship(long id); }
+                    Orders orders;
+                """ + method + "}";
+        assertThat(errors(List.of(source(Path.of("README.md"), 0, service)))).isEmpty();
+    }
+
+    @Test
     void pagesShowTheCodeOfTheirExamples() throws IOException {
         List<String> sources = new ArrayList<>();
         try (Stream<Path> files = Files.walk(TOP.resolve("examples"))) {
