@@ -3,6 +3,7 @@ package dev.holdfast.redis.connection;
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Backoff;
 import dev.holdfast.lock.internal.CallbackExecutors;
+import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
@@ -26,11 +28,14 @@ final class SubscriptionRetries {
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(5));
 
     private final TimeSource time;
+    private final Executor blockingTasks;
     private final Set<Retry> pending = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    SubscriptionRetries(TimeSource time) {
+    /** @param blockingTasks runs the retries */
+    SubscriptionRetries(TimeSource time, Executor blockingTasks) {
         this.time = time;
+        this.blockingTasks = blockingTasks;
     }
 
     /**
@@ -73,6 +78,9 @@ final class SubscriptionRetries {
         /** The confirmed subscription; cancelled if this one is closed first. */
         private final CompletableFuture<Subscription> confirmed = new CompletableFuture<>();
 
+        /** Whether a permanent failure was logged, which the first refusal had hidden. */
+        private volatile boolean warned;
+
         Retry(Supplier<Subscription> subscribe, Runnable resumed) {
             this.subscribe = subscribe;
             this.resumed = resumed;
@@ -81,8 +89,7 @@ final class SubscriptionRetries {
         void schedule(int failures) {
             long longest = BACKOFF.nanos(failures);
             time.schedule(Randomness.jitter(time).nextLong(longest / 2, longest), () -> {
-                if (!closed && !confirmed.isDone())
-                    CallbackExecutors.run(CallbackExecutors.DEFAULT, () -> attempt(failures));
+                if (!closed && !confirmed.isDone()) CallbackExecutors.run(blockingTasks, () -> attempt(failures));
             });
         }
 
@@ -91,6 +98,10 @@ final class SubscriptionRetries {
             try {
                 subscription = subscribe.get();
             } catch (RuntimeException e) {
+                if (!closed && !warned && !Failures.isTransient(e) && !ErrorReply.defersSubscription(e)) {
+                    warned = true;
+                    LOG.log(Level.WARNING, "Waiters still rely on polling: {0}", e.getMessage());
+                }
                 schedule(failures + 1);
                 return;
             }
