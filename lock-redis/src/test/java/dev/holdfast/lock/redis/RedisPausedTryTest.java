@@ -68,9 +68,10 @@ class RedisPausedTryTest extends MovingAddressFixture {
     }
 
     static Stream<Arguments> guards() {
-        ClientLibrary[] libraries = ClientLibrary.values();
-        return Stream.of(Guard.values())
-                .map(guard -> Arguments.of(guard, libraries[guard.ordinal() % libraries.length]));
+        return Stream.of(
+                Arguments.of(Guard.LOCK, ClientLibrary.LETTUCE),
+                Arguments.of(Guard.ALL_PERMITS, ClientLibrary.REDISSON),
+                Arguments.of(Guard.WRITE_LOCK, ClientLibrary.JEDIS));
     }
 
     @ParameterizedTest
