@@ -73,6 +73,17 @@ class LateCommandTest {
         }
     }
 
+    @Test
+    void soIsOneWhoseOnlyCommandIsAWrite() {
+        try (RedisTransport transport = AnyClient.BUILT_IN.connect(host.uri(), TIMEOUT)) {
+            int connections = host.accepted();
+            var unused = sendInVain(transport, WRITE);
+            host.moveAddress();
+            assertAborted();
+            await("a probe and a reconnect").until(() -> host.accepted() >= connections + 2);
+        }
+    }
+
     @ParameterizedTest
     @EnumSource
     void aResetAbortsEvenARelease(AnyClient client) {

@@ -212,10 +212,13 @@ public final class CheckedPubSub implements PubSubConnection {
         return echo;
     }
 
-    /** Also true while a refused subscription is retried, or the client of a full cluster would move from node to node. */
+    /**
+     * A cluster client leaves a node that is not up, such as a busy one. A node that is out of memory counts as up: the others are
+     * likely to be full too, and the client would move from node to node for hours.
+     */
     @Override
     public boolean isUp() {
-        return messages.isUp() || retries.isPending();
+        return messages.isUp() || retries.awaitsMemory();
     }
 
     @Override

@@ -198,7 +198,13 @@ public final class PendingCommands {
         }
         Command oldest = pending.peek();
         // One late reply is no reason to reject other commands, unless its caller is still waiting.
-        silence.check(longestWait, overdue > 1 || untimedOverdue, oldest != null && oldest.large, urgentWaits);
+        // A write must not linger in a dead socket either, even if no other command follows.
+        boolean writeLingers = oldest != null && oldest.write && longestWait >= 2 * timeout.toNanos();
+        silence.check(
+                longestWait,
+                overdue > 1 || untimedOverdue || writeLingers,
+                oldest != null && oldest.large,
+                urgentWaits);
         if (dropRequested) {
             dropRequested = false;
             dropConnection.run();

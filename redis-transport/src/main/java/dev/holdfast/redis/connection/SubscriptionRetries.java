@@ -55,15 +55,16 @@ final class SubscriptionRetries {
                         "Waiters rely on polling until Redis accepts the pub/sub subscription, which is retried: {0}",
                         e.getMessage());
             Retry retry = new Retry(subscribe, resumed);
+            retry.outOfMemory = ErrorReply.isOutOfMemory(e);
             pending.add(retry);
             retry.schedule(0);
             return retry;
         }
     }
 
-    /** Whether a subscription is being retried. */
-    boolean isPending() {
-        return !pending.isEmpty();
+    /** Whether a subscription is being retried because the server is out of memory. */
+    boolean awaitsMemory() {
+        return pending.stream().anyMatch(retry -> retry.outOfMemory);
     }
 
     void close() {
@@ -80,6 +81,8 @@ final class SubscriptionRetries {
 
         /** Whether a permanent failure was logged, which the first refusal had hidden. */
         private volatile boolean warned;
+
+        private volatile boolean outOfMemory;
 
         Retry(Supplier<Subscription> subscribe, Runnable resumed) {
             this.subscribe = subscribe;
@@ -98,6 +101,7 @@ final class SubscriptionRetries {
             try {
                 subscription = subscribe.get();
             } catch (RuntimeException e) {
+                outOfMemory = ErrorReply.isOutOfMemory(e);
                 if (!closed && !warned && !Failures.isTransient(e) && !ErrorReply.defersSubscription(e)) {
                     warned = true;
                     LOG.log(Level.WARNING, "Waiters still rely on polling: {0}", e.getMessage());

@@ -5,6 +5,7 @@ import dev.holdfast.lock.spi.Subscription;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -20,7 +21,7 @@ public final class Subscriptions implements PubSubConnection {
     public interface Channels {
 
         /**
-         * Adds a listener, and asks the server for its channel if necessary. Does not block, but the caller will, until the
+         * Adds a listener, and asks the server for its channel if necessary. May block, as the caller will until the
          * server has answered.
          */
         void add(Listener listener);
@@ -41,8 +42,8 @@ public final class Subscriptions implements PubSubConnection {
     private final ConnectAttempt attempt;
     private final Function<ConnectAttempt, Channels> open;
     private final ReentrantLock openLock = new Mutex();
-    private volatile @Nullable Channels channels;
-    private boolean closed;
+    private final AtomicReference<@Nullable Channels> channels = new AtomicReference<>();
+    private volatile boolean closed;
 
     /** Listeners that are subscribed or about to be. Grows only under {@link #openLock}. */
     private final AtomicInteger listeners = new AtomicInteger();
@@ -76,12 +77,10 @@ public final class Subscriptions implements PubSubConnection {
 
     private void remove(Channels from, Listener listener) {
         from.remove(listener);
-        // Whoever holds the lock is subscribing or closing.
+        // Whoever holds the lock is subscribing.
         if (listeners.decrementAndGet() > 0 || !openLock.tryLock()) return;
         try {
-            if (closed || listeners.get() > 0 || channels != from) return;
-            channels = null;
-            from.close();
+            if (listeners.get() == 0 && channels.compareAndSet(from, null)) from.close();
         } finally {
             openLock.unlock();
         }
@@ -91,8 +90,15 @@ public final class Subscriptions implements PubSubConnection {
         openLock.lock();
         try {
             if (closed) throw ServerTransport.closedFailure();
-            Channels known = channels;
-            if (known == null) channels = known = open.apply(attempt);
+            Channels known = channels.get();
+            if (known == null) {
+                known = open.apply(attempt);
+                channels.set(known);
+            }
+            if (closed) {
+                close();
+                throw ServerTransport.closedFailure();
+            }
             listeners.incrementAndGet();
             return known;
         } finally {
@@ -102,25 +108,22 @@ public final class Subscriptions implements PubSubConnection {
 
     @Override
     public boolean isUp() {
-        Channels open = channels;
+        Channels open = channels.get();
         return open != null && open.isUp();
     }
 
     @Override
     public void reset() {
-        Channels open = channels;
+        Channels open = channels.get();
         if (open != null) open.drop();
     }
 
+    /** Does not wait for a connection that is being opened: its opener closes it. */
     @Override
     public void close() {
-        openLock.lock();
-        try {
-            closed = true;
-            if (channels != null) channels.close();
-        } finally {
-            openLock.unlock();
-        }
+        closed = true;
+        Channels open = channels.getAndSet(null);
+        if (open != null) open.close();
     }
 
     /** Somebody who listens to a channel. */

@@ -180,9 +180,8 @@ public final class ErrorReply extends RuntimeException {
      * @param failure what connecting failed with
      */
     public static boolean rejectsLogin(Throwable failure) {
-        for (Throwable each = failure; each != null; each = each.getCause())
-            if (each instanceof ErrorReply reply) return reply.concernsLogin();
-        return false;
+        ErrorReply reply = behind(failure);
+        return reply != null && reply.concernsLogin();
     }
 
     /**
@@ -192,9 +191,25 @@ public final class ErrorReply extends RuntimeException {
      * @param failure what subscribing failed with
      */
     public static boolean defersSubscription(Throwable failure) {
+        ErrorReply reply = behind(failure);
+        return reply != null && (reply.kind.isTransient() || isOutOfMemory(reply));
+    }
+
+    /**
+     * {@return whether the server is out of memory}
+     *
+     * @param failure what subscribing failed with
+     */
+    public static boolean isOutOfMemory(Throwable failure) {
+        ErrorReply reply = behind(failure);
+        return reply != null && reply.code.equals("OOM");
+    }
+
+    /** The reply anywhere in the chain of causes. */
+    private static @Nullable ErrorReply behind(Throwable failure) {
         for (Throwable each = failure; each != null; each = each.getCause())
-            if (each instanceof ErrorReply reply) return reply.kind.isTransient() || reply.code.equals("OOM");
-        return false;
+            if (each instanceof ErrorReply reply) return reply;
+        return null;
     }
 
     private boolean concernsLogin() {

@@ -1,10 +1,12 @@
 package dev.holdfast.redis.redisson;
 
 import dev.holdfast.lock.internal.Backoff;
+import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.ServerErrors;
 import dev.holdfast.redis.connection.ConnectAttempt;
+import dev.holdfast.redis.connection.Subscriptions;
 import dev.holdfast.redis.connection.Subscriptions.Channels;
 import dev.holdfast.redis.connection.Subscriptions.Listener;
 import dev.holdfast.redis.internal.ErrorReply;
@@ -13,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.redisson.client.ChannelName;
@@ -34,7 +37,11 @@ final class RedissonChannels implements Channels {
     private static final Backoff RECONNECT_TIMEOUTS = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(8));
 
     private final Server server;
-    private final Duration timeout;
+    private final ConnectAttempt attempt;
+
+    /** Whether the server has refused the last subscription as out of memory. Shared with later connections to it. */
+    private final AtomicBoolean outOfMemory;
+
     private final ReconnectingConnection<RedisPubSubConnection> reconnecting;
 
     /** Guards the fields below. No thread blocks while it holds this lock. */
@@ -43,10 +50,17 @@ final class RedissonChannels implements Channels {
     private final Map<String, ChannelSubscription> channels = new HashMap<>();
     private int failedConfirmations;
 
+    /** The subscriptions at one server. The attempt's target and timeout count for each. */
+    static Subscriptions at(Server server, ConnectAttempt attempt) {
+        AtomicBoolean outOfMemory = new AtomicBoolean();
+        return new Subscriptions(attempt, opening -> new RedissonChannels(server, opening, outOfMemory));
+    }
+
     /** Opens the connection. Blocks until the attempt's timeout at the longest. */
-    RedissonChannels(Server server, ConnectAttempt attempt) {
+    private RedissonChannels(Server server, ConnectAttempt attempt, AtomicBoolean outOfMemory) {
         this.server = server;
-        this.timeout = attempt.timeout();
+        this.attempt = attempt;
+        this.outOfMemory = outOfMemory;
         this.reconnecting =
                 new ReconnectingConnection<>(server, RedisClient::connectPubSubAsync, this::subscribeAll, () -> {});
         reconnecting.open(attempt);
@@ -54,6 +68,11 @@ final class RedissonChannels implements Channels {
 
     @Override
     public void add(Listener listener) {
+        // Redisson logs two stack traces for each refusal on a pub/sub connection, and retries may go on for hours.
+        if (outOfMemory.get()) {
+            attempt.restarted().await(askElsewhere(listener.channel()), "cannot subscribe at " + attempt.target());
+            outOfMemory.set(false);
+        }
         lock.lock();
         try {
             ChannelSubscription subscription = channels.computeIfAbsent(listener.channel(), ChannelSubscription::new);
@@ -144,29 +163,36 @@ final class RedissonChannels implements Channels {
                     RuntimeException refusal = refusal(failure);
                     if (refusal != null && ErrorReply.defersSubscription(refusal)) listener.refused(refusal);
                 });
-            server.client().connectAsync().thenAccept(connection -> {
-                CompletableFuture<?> answer =
-                        ask(connection, new RedisCommand<>("SUBSCRIBE"), new ChannelName(listener.channel()));
-                answer.whenComplete((confirmed, failure) -> {
-                    RuntimeException refusal = refusal(failure);
-                    if (refusal != null) listener.refused(refusal);
-                    connection.closeAsync();
-                });
-                // The refusal may have ended meanwhile.
-                if (subscriber != null)
-                    answer.thenRun(() -> TimeSource.system()
+            askElsewhere(listener.channel()).whenComplete((accepted, failure) -> {
+                RuntimeException refusal = refusal(failure);
+                if (refusal != null) {
+                    outOfMemory.set(ErrorReply.isOutOfMemory(refusal));
+                    listener.refused(refusal);
+                } else if (failure == null && subscriber != null) {
+                    // A refusal may have ended meanwhile.
+                    TimeSource.system()
                             .schedule(
                                     RECONNECT_TIMEOUTS.nanos(0),
-                                    () -> reconnectUnlessConfirmed(List.of(subscription), subscriber)));
-                TimeSource.system().schedule(timeout.toNanos(), () -> answer.cancel(false));
+                                    () -> reconnectUnlessConfirmed(List.of(subscription), subscriber));
+                }
             });
         } catch (RuntimeException e) {
             // The server cannot be asked. The subscription fails by its own timeout.
         }
     }
 
+    /** Subscribes on a temporary connection for commands. */
+    private CompletableFuture<Object> askElsewhere(String channel) {
+        return server.client().connectAsync().toCompletableFuture().thenCompose(connection -> {
+            CompletableFuture<Object> answer =
+                    ask(connection, new RedisCommand<>("SUBSCRIBE"), new ChannelName(channel));
+            TimeSource.system().schedule(attempt.timeout().toNanos(), () -> answer.cancel(false));
+            return answer.whenComplete((confirmed, failure) -> connection.closeAsync());
+        });
+    }
+
     private static @Nullable RuntimeException refusal(@Nullable Throwable failure) {
-        String error = failure == null ? null : ServerErrorText.of(failure);
+        String error = failure == null ? null : ServerErrorText.of(Futures.cause(failure));
         return error == null ? null : ServerErrors.classify(error);
     }
 

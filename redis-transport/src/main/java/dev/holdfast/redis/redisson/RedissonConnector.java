@@ -7,7 +7,6 @@ import dev.holdfast.redis.connection.ConnectAttempt;
 import dev.holdfast.redis.connection.Connector;
 import dev.holdfast.redis.connection.PubSubConnection;
 import dev.holdfast.redis.connection.Redirection;
-import dev.holdfast.redis.connection.Subscriptions;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -32,9 +31,6 @@ record RedissonConnector(Primary primary, Duration connectTimeout, Duration comm
 
     @Override
     public PubSubConnection openPubSub(Address from, Duration timeout) {
-        Server server = primary.at(from);
-        return new Subscriptions(
-                ConnectAttempt.now(from.toString(), timeout, ServerErrorText::of),
-                opening -> new RedissonChannels(server, opening));
+        return RedissonChannels.at(primary.at(from), ConnectAttempt.now(from.toString(), timeout, ServerErrorText::of));
     }
 }

@@ -14,7 +14,6 @@ import dev.holdfast.redis.connection.ConnectAttempt;
 import dev.holdfast.redis.connection.OutageTracking;
 import dev.holdfast.redis.connection.ServerProbe;
 import dev.holdfast.redis.connection.ServerTransport;
-import dev.holdfast.redis.connection.Subscriptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -129,8 +128,7 @@ public final class RedissonTransport extends ForwardingTransport {
         connection.open(attempt);
         try {
             ServerTraits traits = ServerProbe.probe(attempt, connection::command);
-            return new ServerTransport(
-                    connection, new Subscriptions(attempt, opening -> new RedissonChannels(primary, opening)), traits);
+            return new ServerTransport(connection, RedissonChannels.at(primary, attempt), traits);
         } catch (RuntimeException e) {
             connection.close();
             throw e;

@@ -2,18 +2,25 @@ package dev.holdfast.redis.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.lock.testing.VirtualTime;
 import dev.holdfast.redis.ServerErrors;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@link SubscriptionRetries}, in virtual time. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RefusedSubscriptionTest {
 
     private final VirtualTime time = new VirtualTime();
@@ -44,12 +51,13 @@ class RefusedSubscriptionTest {
             time.advance(Duration.ofHours(1));
             assertThat(attempts).isBetween(2 * 720, 2 * 1450);
             assertThat(resumed).isZero();
+            assertThat(retries.awaitsMemory()).isEqualTo(refusal.startsWith("OOM"));
 
             error = null;
             time.advance(Duration.ofSeconds(5));
             assertThat(subscribed).isEqualTo(2);
             assertThat(resumed).isEqualTo(2);
-            assertThat(retries.isPending()).isFalse();
+            assertThat(retries.awaitsMemory()).isFalse();
             first.close();
             assertThat(subscribed).isEqualTo(1);
             assertThat(logs.warnings()).singleElement().asString().contains(refusal);
@@ -80,7 +88,28 @@ class RefusedSubscriptionTest {
         subscribe().close();
         time.advance(Duration.ofMinutes(1));
         assertThat(attempts).isEqualTo(1);
-        assertThat(retries.isPending()).isFalse();
+        assertThat(retries.awaitsMemory()).isFalse();
+    }
+
+    @Test
+    void closingDoesNotWaitForARetryThatIsConnecting() {
+        CompletableFuture<Subscriptions.Channels> opened = new CompletableFuture<>();
+        Subscriptions subscriptions = new Subscriptions(
+                ConnectAttempt.now("a stalled server", Duration.ofMinutes(1), failure -> null),
+                attempt -> opened.join());
+        var retry = CompletableFuture.runAsync(
+                () -> subscriptions.subscribe("channel", message -> {}, () -> {}), task -> new Thread(task).start());
+        await().until(() -> opened.getNumberOfDependents() > 0);
+        subscriptions.close();
+
+        List<String> calls = new CopyOnWriteArrayList<>();
+        opened.complete((Subscriptions.Channels) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Subscriptions.Channels.class}, (proxy, method, args) -> {
+                    calls.add(method.getName());
+                    return null;
+                }));
+        assertThatThrownBy(retry::join).hasMessageContaining("closed");
+        assertThat(calls).containsExactly("close");
     }
 
     @Test
