@@ -17,8 +17,10 @@ import dev.holdfast.lock.internal.EngineLease;
 import dev.holdfast.lock.internal.grace.GracePolicy;
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.testing.Logs;
+import dev.holdfast.redis.ForwardingTransport;
 import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.RedisTransport;
+import dev.holdfast.redis.Script;
 import dev.holdfast.redis.micrometer.MeteredTransport;
 import dev.holdfast.redis.testing.ClientLibrary;
 import dev.holdfast.redis.testing.HostedRedis;
@@ -173,6 +175,46 @@ class DefaultGraceTest extends MovingAddressFixture {
         skip(PAUSE);
         locks.lock("lock").acquire().release();
         until(() -> !Servers.of(locks).isInDoubt());
+    }
+
+    @Test
+    void aPrimaryThatNoProbeShowsToAcceptWritesPausesTheFirstCallAfterTheDoubt() throws Exception {
+        promoteCopy(first, second);
+        Locks locks = defaultClient(new InconclusiveProbes(connect()));
+        moveTo(second);
+        tickUntil(() -> Servers.of(locks).epoch() == 1);
+        skip(Duration.ofHours(1));
+        until(() -> {
+            Servers.storeOf(locks).survey();
+            return !Servers.of(locks).isInDoubt();
+        });
+
+        CompletableFuture<LockLease> call = locks.lock("lock").acquireAsync().toCompletableFuture();
+        tickUntil(() -> call.isDone() || Servers.waits(locks));
+        assertThat(call).isNotDone();
+        skip(PAUSE);
+        call.get().release();
+    }
+
+    /** As on Redis 6.2 with {@code min-replicas-to-write}, a script without keys cannot show that the server accepts writes. */
+    private static final class InconclusiveProbes extends ForwardingTransport {
+
+        InconclusiveProbes(RedisTransport transport) {
+            super(transport);
+        }
+
+        @Override
+        protected RedisTransport node(RedisTransport node) {
+            return this;
+        }
+
+        @Override
+        public CompletionStage<List<String>> evalsha(Script script, List<String> keys, List<String> args) {
+            return eval(script, keys, args)
+                    .thenApply(reply -> reply.stream()
+                            .map(field -> keys.isEmpty() && field.equals("YES") ? "HIDDEN" : field)
+                            .toList());
+        }
     }
 
     @Test
