@@ -60,12 +60,13 @@ final class ChannelSubscription {
     /**
      * Closes the connection if the server has not confirmed the end of the subscription; called some time after
      * {@link #unsubscribe}. A server that refused to end it keeps counting a receiver, which makes the client look
-     * alive, until the connection is closed.
+     * alive, until the connection is closed. A refused subscription must not cost the other channels their connection.
      */
     void closeIfStillSubscribed() {
         if (current == null) return;
         current.connection.removeListener(channel, current);
-        if (!current.unsubscribed && current.connection.isActive()) current.connection.closeAsync();
+        if (current.confirmed && !current.unsubscribed && current.connection.isActive())
+            current.connection.closeAsync();
     }
 
     private void refused(@Nullable String error) {
