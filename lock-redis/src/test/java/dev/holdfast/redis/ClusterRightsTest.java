@@ -12,6 +12,7 @@ import dev.holdfast.redis.lettuce.LettuceTransport;
 import dev.holdfast.redis.testing.ClusterServers;
 import dev.holdfast.redis.testing.RedisServer;
 import dev.holdfast.redis.testing.SecurityPage;
+import io.lettuce.core.cluster.RedisClusterClient;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -42,6 +43,22 @@ class ClusterRightsTest {
                 assertThat(other.command("CLUSTER", "COUNTKEYSINSLOT", Integer.toString(slotOf("job:half"))))
                         .as("it was asked for behind ASKING")
                         .isEqualTo("1");
+            }
+        }
+    }
+
+    @Test
+    void theCredentialsOfAnApplicationsClusterClientApply() {
+        try (ClusterServers cluster = ClusterServers.start(3, 0)) {
+            for (RedisServer each : cluster.servers()) {
+                SecurityPage.allow(each, "clerk", "secret", List.of("locks", "if it is a cluster"));
+                each.command("ACL", "SETUSER", "default", "-eval", "-evalsha");
+            }
+            String uri = cluster.servers().get(0).uri("clerk", "secret") + "/1";
+            try (RedisClusterClient client = RedisClusterClient.create(uri);
+                    LettuceTransport transport = LettuceTransport.of(client);
+                    RedisLeaseStore store = RedisLeaseStore.over(transport)) {
+                for (int i = 0; i < 30; i++) lock(store, "job:" + i);
             }
         }
     }
