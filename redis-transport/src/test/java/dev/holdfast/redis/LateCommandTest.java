@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.redis.internal.ScriptAccess;
 import dev.holdfast.redis.lettuce.LettuceTransport;
 import dev.holdfast.redis.redisson.RedissonTransport;
 import dev.holdfast.redis.testing.AnyClient;
@@ -119,6 +120,7 @@ class LateCommandTest {
         try (RedisTransport transport = client.connect(host.uri(), LONG)) {
             var unusedRelease = sendInVain(transport, RELEASE);
             var unusedQuery = send(transport, WRITE.asReading());
+            var unusedProbe = send(transport, ScriptAccess.asProbe(WRITE));
         }
         await().until(() -> host.aborted() + host.closedInOrder() > 0);
         assertThat(host.aborted()).isZero();

@@ -12,6 +12,7 @@ import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.Script;
 import dev.holdfast.redis.Slots;
 import dev.holdfast.redis.internal.ErrorReply;
+import dev.holdfast.redis.internal.ScriptAccess;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
@@ -27,7 +28,7 @@ final class ServerProbes {
     private static final Script PROBE = CheckedScripts.load("server_probe.lua");
 
     /** Passes the pause of a Sentinel's new primary, so that the two pauses overlap. On a cluster it refreshes the topology if it is late. */
-    private static final Script URGENT_PROBE = PROBE.asRenewal();
+    private static final Script URGENT_PROBE = ScriptAccess.asProbe(PROBE);
 
     private static final long BETWEEN_DISPELS = Duration.ofSeconds(1).toNanos();
 

@@ -32,15 +32,11 @@ public interface CommandConnection {
         return parts;
     }
 
-    /**
-     * Runs a caller's script; the other parameters are those of {@link #script}. Upkeep other than a renewal releases or settles
-     * what its owner holds, which is welcome however late it runs.
-     */
+    /** Runs a caller's script; the other parameters are those of {@link #script}. */
     default CompletionStage<List<String>> run(
             Script script, String command, String body, List<String> keys, List<String> args) {
         List<String> parts = script(command, body, keys, args);
-        boolean mayRunLate = ScriptAccess.isReadOnly(script) || (script.isUpkeep() && !script.isRenewal());
-        return mayRunLate ? command(parts, script.isRenewal()) : write(parts, script.isRenewal());
+        return ScriptAccess.mayRunLate(script) ? command(parts, script.isRenewal()) : write(parts, script.isRenewal());
     }
 
     /**
