@@ -15,6 +15,9 @@ import java.util.concurrent.Executor;
  */
 final class GrantDelivery implements Executor {
 
+    /** The thread that made the call. */
+    private final long caller = Thread.currentThread().getId();
+
     private final Services services;
     private final long maxPacing;
     private volatile boolean wasQueued;
@@ -46,7 +49,7 @@ final class GrantDelivery implements Executor {
             services.events.callbacks.execute(continuation);
         } else if (!pool.offer(continuation)) {
             wasQueued = true;
-            pool.enqueue(continuation, maxPacing);
+            pool.enqueue(continuation, caller, maxPacing);
         }
     }
 

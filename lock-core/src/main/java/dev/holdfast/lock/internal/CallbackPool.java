@@ -3,7 +3,9 @@ package dev.holdfast.lock.internal;
 import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.NavigableSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -16,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A cached thread pool that can start its threads on a starter thread: an I/O thread reads no replies while it starts one.
  *
- * <p>There is no cap, but a large pool grows only when no queued task has started for a millisecond (thread injection). Queued
- * tasks start mostly in LIFO order, so that a single call does not wait behind a batch. Thread-safe.
+ * <p>There is no cap, but a large pool grows only when no queued task has started for a millisecond (thread injection). Only the
+ * tasks of a batch are paced like that, and they start mostly in LIFO order, so that a small batch does not wait behind a large one.
+ * Thread-safe.
  */
 public final class CallbackPool implements Executor {
 
@@ -28,7 +31,14 @@ public final class CallbackPool implements Executor {
     /** Every fourth turn goes to the oldest task, so that none starves. */
     private static final int OLDEST_EVERY = 4;
 
-    private record Task(Runnable body, long number, long due, AtomicBoolean claimed) {}
+    /** A caller with more tasks in the queue has started a batch. Its later tasks would keep overtaking a paced single call. */
+    private static final int UNPACED_TASKS = 16;
+
+    /** @param caller null if the task is never paced, and so is no part of a batch */
+    private record Task(Runnable body, @Nullable Long caller, long number, long due, AtomicBoolean claimed) {}
+
+    /** How many tasks of {@link #byAge} each caller has. */
+    private final Map<Long, Integer> byCaller = new ConcurrentHashMap<>();
 
     private final NavigableSet<Task> byAge = new ConcurrentSkipListSet<>(Comparator.comparingLong(Task::number));
     private final NavigableSet<Task> byDue =
@@ -71,13 +81,20 @@ public final class CallbackPool implements Executor {
         });
     }
 
-    /** Queues the task, and exempts it from pacing after {@code maxPacing} nanoseconds. If this throws, the task never runs. */
-    public void enqueue(Runnable body, long maxPacing) {
-        Task task = new Task(body, numbers.incrementAndGet(), time.nanos() + maxPacing, new AtomicBoolean());
+    /**
+     * Queues the task. If this throws, the task never runs.
+     *
+     * @param caller the id of the thread that made the call
+     * @param maxPacing after how many nanoseconds the task of a batch is exempt from pacing
+     */
+    public void enqueue(Runnable body, long caller, long maxPacing) {
+        long due = time.nanos() + (byCaller.getOrDefault(caller, 0) < UNPACED_TASKS ? 0 : maxPacing);
+        Task task = new Task(body, maxPacing == 0 ? null : caller, numbers.incrementAndGet(), due, new AtomicBoolean());
         // Otherwise a concurrent call could rely on a starter that then fails to start.
         enqueueing.lock();
         try {
             byDue.add(task);
+            if (task.caller != null) byCaller.merge(task.caller, 1, Integer::sum);
             byAge.add(task);
             starter.execute(this::startThreads);
         } catch (RuntimeException | Error e) {
@@ -167,8 +184,10 @@ public final class CallbackPool implements Executor {
     }
 
     private void remove(Task task) {
-        byAge.remove(task);
+        boolean wasQueued = byAge.remove(task);
         byDue.remove(task);
+        if (wasQueued && task.caller != null)
+            byCaller.computeIfPresent(task.caller, (caller, count) -> count == 1 ? null : count - 1);
     }
 
     private static @Nullable Task first(NavigableSet<Task> tasks) {

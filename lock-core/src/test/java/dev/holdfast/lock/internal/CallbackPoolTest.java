@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 class CallbackPoolTest {
 
     private static final long NO_LIMIT = Duration.ofDays(1).toNanos();
+    private static final long BATCH = 1;
 
     private final VirtualTime time = new VirtualTime();
     private final long begin = time.nanos();
@@ -88,14 +89,54 @@ class CallbackPoolTest {
     private void enqueueQuickTasks(int count) {
         for (int i = 1; i <= count; i++) {
             int number = i;
-            pool.enqueue(() -> ran.add(number), NO_LIMIT);
+            pool.enqueue(() -> ran.add(number), BATCH, NO_LIMIT);
         }
+    }
+
+    /** The following tasks are paced. */
+    private void beginBatch() {
+        for (int i = 0; i < 16; i++) pool.enqueue(() -> {}, BATCH, NO_LIMIT);
+    }
+
+    /** Queues blocking tasks in a large pool, and returns how many start without a pause. */
+    private long startedAtOnce(int count, long caller) {
+        threads.size = 1_000;
+        long queuedAt = millis();
+        List<Long> starts = new ArrayList<>();
+        for (int i = 0; i < count; i++) pool.enqueue(blocking(() -> starts.add(millis())), caller, NO_LIMIT);
+        runStarter();
+        assertThat(starts).hasSize(count);
+        return starts.stream().filter(start -> start == queuedAt).count();
+    }
+
+    @Test
+    void aCallerIsPacedOnlyWhileItHasOverSixteenTasksInTheQueue() {
+        assertThat(startedAtOnce(40, BATCH)).isEqualTo(16);
+        assertThat(startedAtOnce(40, BATCH)).isEqualTo(16);
+    }
+
+    @Test
+    void tasksThatAreNeverPacedDoNotMakeABatch() {
+        for (int i = 0; i < 100; i++) pool.enqueue(() -> {}, BATCH, 0);
+        assertThat(startedAtOnce(16, BATCH)).isEqualTo(16);
+    }
+
+    @Test
+    void aSingleCallIsNotOvertakenByTheLaterTasksOfABatch() {
+        threads.size = 1_000;
+        List<Long> starts = new ArrayList<>();
+        for (int i = 0; i < 500; i++) pool.enqueue(blocking(() -> {}), BATCH, NO_LIMIT);
+        pool.enqueue(() -> starts.add(millis()), BATCH + 1, NO_LIMIT);
+        for (int i = 0; i < 500; i++) pool.enqueue(blocking(() -> {}), BATCH, NO_LIMIT);
+        runStarter();
+        assertThat(starts).containsExactly(0L);
+        assertThat(millis()).isGreaterThan(1_000);
     }
 
     @Test
     void onlyTheStarterStartsThreadsAndPacesThoseOfALargePool() {
         List<Long> starts = new ArrayList<>();
-        for (int i = 0; i < 300; i++) pool.enqueue(blocking(() -> starts.add(millis())), NO_LIMIT);
+        for (int i = 0; i < 300; i++) pool.enqueue(blocking(() -> starts.add(millis())), BATCH, NO_LIMIT);
         assertThat(threads.size).isZero();
 
         runStarter();
@@ -104,7 +145,8 @@ class CallbackPoolTest {
     }
 
     @Test
-    void theNewestTaskStartsFirstAndEveryFourthIsTheOldest() {
+    void theNewestTaskOfABatchStartsFirstAndEveryFourthIsTheOldest() {
+        beginBatch();
         enqueueQuickTasks(8);
         runStarter();
         assertThat(ran).containsExactly(8, 7, 6, 1, 5, 4, 3, 2);
@@ -118,7 +160,8 @@ class CallbackPoolTest {
             for (int tick = 0; tick < 100; tick++)
                 time.schedule(Duration.ofMillis(second * 1_000L + tick * 10L).toNanos(), () -> {
                     long queuedAt = millis();
-                    for (int i = 0; i < 10; i++) pool.enqueue(blocking(() -> waits.add(millis() - queuedAt)), NO_LIMIT);
+                    for (int i = 0; i < 10; i++)
+                        pool.enqueue(blocking(() -> waits.add(millis() - queuedAt)), BATCH, NO_LIMIT);
                 });
         while (millis() < 11_000) {
             runStarter();
@@ -131,8 +174,9 @@ class CallbackPoolTest {
     @Test
     void aBurstOfOverdueTasksDoesNotStopTheOthers() {
         threads.size = 1_000;
-        pool.enqueue(blocking(() -> ran.add(0)), NO_LIMIT);
-        for (int i = 0; i < 100; i++) pool.enqueue(blocking(() -> threadStartTakesHalfAMillisecond(1)), 0);
+        beginBatch();
+        pool.enqueue(blocking(() -> ran.add(0)), BATCH, NO_LIMIT);
+        for (int i = 0; i < 100; i++) pool.enqueue(blocking(() -> threadStartTakesHalfAMillisecond(1)), BATCH, 0);
         runStarter();
         assertThat(ran).hasSize(101);
         assertThat(ran.indexOf(0)).isBetween(1, 20);
@@ -146,7 +190,7 @@ class CallbackPoolTest {
     @Test
     void aTaskWhoseThreadCannotStartStaysQueuedForTheWorkers() {
         threads.work = Duration.ofMillis(50);
-        pool.enqueue(blocking(() -> {}), NO_LIMIT);
+        pool.enqueue(blocking(() -> {}), BATCH, NO_LIMIT);
         runStarter();
 
         threads.failures = Integer.MAX_VALUE;
@@ -159,7 +203,7 @@ class CallbackPoolTest {
     void aTaskRunsElsewhereIfNoThreadStartsAndNoWorkerMakesProgress() {
         threads.failures = Integer.MAX_VALUE;
         CompletableFuture<String> thread = new CompletableFuture<>();
-        pool.enqueue(() -> thread.complete(Thread.currentThread().getName()), NO_LIMIT);
+        pool.enqueue(() -> thread.complete(Thread.currentThread().getName()), BATCH, NO_LIMIT);
         runStarter();
         assertThat(thread.join()).startsWith("holdfast-refused-callback");
     }
@@ -167,7 +211,7 @@ class CallbackPoolTest {
     @Test
     void aTaskThatWasRejectedForLackOfAStarterNeverRuns() {
         starterFails = true;
-        assertThatThrownBy(() -> pool.enqueue(() -> ran.add(0), 0)).isInstanceOf(OutOfMemoryError.class);
+        assertThatThrownBy(() -> pool.enqueue(() -> ran.add(0), BATCH, 0)).isInstanceOf(OutOfMemoryError.class);
         starterFails = false;
         enqueueQuickTasks(1);
         runStarter();
@@ -177,8 +221,8 @@ class CallbackPoolTest {
     @Test
     void aTaskInheritsNoInterrupt() {
         List<Boolean> interrupted = new ArrayList<>();
-        pool.enqueue(() -> interrupted.add(Thread.interrupted()), NO_LIMIT);
-        pool.enqueue(() -> Thread.currentThread().interrupt(), NO_LIMIT);
+        pool.enqueue(() -> Thread.currentThread().interrupt(), BATCH, NO_LIMIT);
+        pool.enqueue(() -> interrupted.add(Thread.interrupted()), BATCH, NO_LIMIT);
         runStarter();
         assertThat(interrupted).containsExactly(false);
     }

@@ -106,6 +106,18 @@ class GrantPacingTest {
         }
     }
 
+    @Test
+    void anotherThreadsCallDoesNotWaitForABatchThatKeepsArriving() {
+        holdLocks("import:", 500, LeaseOptions.defaults());
+        var consumer = CompletableFuture.supplyAsync(
+                        () -> locks.lock("partition").acquireAsync().thenApply(Lease::release))
+                .join();
+        holdLocks("later:", 500, LeaseOptions.defaults());
+        pool.open.complete(true);
+
+        assertThat(consumer.toCompletableFuture().join()).isEqualTo(ReleaseOutcome.RELEASED);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"continuation", "serial task", "maximum hold"})
     void aBatchIsPacedWhereverItStarts(String origin) throws InterruptedException {
