@@ -3,7 +3,7 @@
  * dev.holdfast.redis.lettuce.LettuceTransport Lettuce}, {@linkplain dev.holdfast.redis.redisson.RedissonTransport
  * Redisson} or {@linkplain dev.holdfast.redis.jedis.JedisTransport Jedis}.
  */
-@SuppressWarnings("module") // the modules that its last export names are built after it
+@SuppressWarnings("module") // the modules that its last exports name are built after it
 module dev.holdfast.redis {
     requires static transitive org.jspecify;
     requires transitive dev.holdfast.lock;
@@ -28,5 +28,10 @@ module dev.holdfast.redis {
     exports dev.holdfast.redis.resilience4j;
     exports dev.holdfast.redis.internal to
             dev.holdfast.counter,
-            dev.holdfast.lock.redis;
+            dev.holdfast.lock.redis,
+            dev.holdfast.spring;
+    exports dev.holdfast.redis.connection to
+            dev.holdfast.spring;
+    exports dev.holdfast.redis.failover to
+            dev.holdfast.spring;
 }
