@@ -1,5 +1,6 @@
 package dev.holdfast.lock;
 
+import dev.holdfast.lock.engine.HoldGroup;
 import dev.holdfast.lock.engine.LeaseHandle;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.Check;
@@ -21,9 +22,12 @@ public final class MultiLease implements Lease {
     /** Sorted, like the leases. */
     private final List<String> names;
 
+    private final HoldGroup group;
+
     MultiLease(List<LeaseHandle.OfLock> leases) {
         this.leases = List.copyOf(leases);
         this.names = leases.stream().map(Lease::name).toList();
+        this.group = new HoldGroup(leases);
     }
 
     /** {@return the single leases, in the order of the names} Each has its own fencing token. */
@@ -53,7 +57,7 @@ public final class MultiLease implements Lease {
     /** Whether all leases are certainly still held. Answered locally, without I/O and without blocking. */
     @Override
     public boolean isHeld() {
-        return leases.stream().allMatch(Lease::isHeld);
+        return group.isHeld();
     }
 
     /** What remains of the lease that ends first. */
