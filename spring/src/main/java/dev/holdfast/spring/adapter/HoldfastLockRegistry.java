@@ -45,8 +45,8 @@ public final class HoldfastLockRegistry
     private final String registryKey;
     private final boolean plain;
     private final LeaseOptions options;
-    private final PlainLockWarning warning =
-            new PlainLockWarning("HoldfastLockRegistry", "new HoldfastLockRegistry(holdfast, registryKey)");
+    private final PlainLockWarning warning = new PlainLockWarning(
+            "HoldfastLockRegistry", "new HoldfastLockRegistry(holdfast, registryKey)", "lock(ttl)");
 
     /** What each thread holds, by the name of the lock. */
     @SuppressWarnings("ThreadLocalUsage") // Two registries may be over two servers.

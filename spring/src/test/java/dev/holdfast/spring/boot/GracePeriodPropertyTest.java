@@ -12,12 +12,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** What {@code holdfast.grace-period} passes to the client, and when the adapters warn that it does not cover them. */
@@ -67,11 +72,62 @@ final class GracePeriodPropertyTest {
     }
 
     @Test
+    void anEmptyValueMeansUnset() {
+        String[] empty = Stream.of(
+                        "grace-period",
+                        "patience",
+                        "lease",
+                        "token-memory",
+                        "command-timeout",
+                        "advice-order",
+                        "fail-fast",
+                        "advise-replays")
+                .map(name -> "holdfast." + name + "=")
+                .toArray(String[]::new);
+        application.withPropertyValues(empty).run(context -> {
+            HoldfastProperties properties = context.getBean(HoldfastProperties.class);
+            assertThat(properties.gracePeriod()).isNull();
+            assertThat(properties.tokenMemory()).isEqualTo(Duration.ofDays(2));
+            assertThat(properties.failFast()).isTrue();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"holdfast.grace-periode=", "holdfast.grace-periode=10s", "holdfast.grace-period.seconds=10"})
+    void anUnknownPropertyStillFailsStartup(String property) {
+        application
+                .withPropertyValues("holdfast.grace-period=", property)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .hasRootCauseInstanceOf(UnboundConfigurationPropertiesException.class));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10s, 2m, 1", "10s, 1m, 0", "0s, 2m, 0", "'', 2m, 0"})
+    void startupWarnsIfTheLeaseWouldBeRefused(String period, String lease, int warnings) {
+        try (Logs logs = Logs.of("dev.holdfast.spring")) {
+            application
+                    .withPropertyValues(
+                            "holdfast.token-memory=1m", "holdfast.grace-period=" + period, "holdfast.lease=" + lease)
+                    .run(context -> assertThat(context).hasNotFailed());
+            assertThat(logs.warnings())
+                    .hasSize(warnings)
+                    .allMatch(warning -> warning.contains("holdfast.lease exceeds holdfast.token-memory"));
+        }
+    }
+
+    @Test
     void eachAdapterOnPlainLocksWarnsOnce() {
         assertThat(warnings(GracePeriodPropertyTest::takePlainLocks, "holdfast.grace-period=10s"))
                 .satisfiesExactly(
-                        first -> assertThat(first).contains("does not protect this HoldfastLockRegistry"),
-                        second -> assertThat(second).contains("does not protect this HoldfastLockProvider"));
+                        first -> assertThat(first)
+                                .contains("does not protect this HoldfastLockRegistry", "holdfast.token-memory"),
+                        second -> assertThat(second)
+                                .contains(
+                                        "does not protect this HoldfastLockProvider",
+                                        "holdfast.token-memory",
+                                        "lockAtMostFor"));
     }
 
     @Test
