@@ -2,12 +2,14 @@ package dev.holdfast.lock;
 
 import dev.holdfast.lock.engine.LockClient;
 import dev.holdfast.lock.engine.MultiAcquireCall;
+import dev.holdfast.lock.internal.MultiLockAccess;
 import dev.holdfast.lock.spi.Check;
 import dev.holdfast.lock.spi.Kind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -25,15 +27,30 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MultiLock {
 
+    static {
+        MultiLockAccess.register(new MultiLockAccess() {
+            @Override
+            public MultiLock reporting(MultiLock locks, Consumer<Subject> progress) {
+                return new MultiLock(locks.client, locks.names, locks.options, progress);
+            }
+        });
+    }
+
     private final LockClient client;
     private final List<String> names;
     private final LeaseOptions options;
+    private final Consumer<Subject> progress;
 
     /** @param names in their order, without repeats */
     MultiLock(LockClient client, List<String> names, LeaseOptions options) {
+        this(client, names, options, subject -> {});
+    }
+
+    private MultiLock(LockClient client, List<String> names, LeaseOptions options, Consumer<Subject> progress) {
         this.client = client;
         this.names = names;
         this.options = client.checked(Kind.LOCK, options);
+        this.progress = progress;
     }
 
     /** {@return the names, in the order in which they are acquired} */
@@ -52,7 +69,7 @@ public final class MultiLock {
      * @param other the new options
      */
     public MultiLock withOptions(LeaseOptions other) {
-        return new MultiLock(client, names, Check.notNull("options", other));
+        return new MultiLock(client, names, Check.notNull("options", other), progress);
     }
 
     /**
@@ -125,13 +142,13 @@ public final class MultiLock {
     }
 
     private Optional<MultiLease> await(@Nullable Duration wait) throws InterruptedException {
-        return new MultiAcquireCall(client, names, options, wait, Thread.currentThread())
+        return new MultiAcquireCall(client, names, options, wait, Thread.currentThread(), progress)
                 .await()
                 .map(MultiLease::new);
     }
 
     private <T> CompletionStage<T> async(@Nullable Duration wait, Function<Optional<MultiLease>, T> conversion) {
-        return new MultiAcquireCall(client, names, options, wait, null)
+        return new MultiAcquireCall(client, names, options, wait, null, progress)
                 .async(leases -> conversion.apply(leases.map(MultiLease::new)));
     }
 }

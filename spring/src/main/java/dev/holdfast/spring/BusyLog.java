@@ -8,11 +8,10 @@ import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -37,10 +36,14 @@ final class BusyLog {
         this.time = time;
     }
 
-    /** Closing the result ends the wait. */
-    Subscription waiting(Demand demand) {
+    /**
+     * Closing the result ends the wait.
+     *
+     * @param awaited the name that the call is waiting for at the moment
+     */
+    Subscription waiting(Demand demand, Supplier<Subject> awaited) {
         String thread = Thread.currentThread().getName();
-        return time.schedule(LONG.toNanos(), () -> tell(demand, thread));
+        return time.schedule(LONG.toNanos(), () -> tell(demand, awaited.get(), thread));
     }
 
     /** A job without a name of its own may share its default name with another application's, and would never run. */
@@ -72,13 +75,12 @@ final class BusyLog {
         return true;
     }
 
-    private void tell(Demand demand, String thread) {
+    private void tell(Demand demand, Subject subject, String thread) {
         if (!isDue(demand)) return;
         String waits = demand.by() + " on thread " + thread + " has waited for " + LONG.toSeconds() + " s for "
-                + demand.text();
-        Set<Subject> wanted = new HashSet<>(demand.subjects());
+                + demand.text() + (demand.subjects().size() > 1 ? ", and now waits for " + subject : "");
         List<SharedLease> here = demand.client().running().stream()
-                .filter(hold -> hold.isOfAny(wanted))
+                .filter(hold -> hold.has(subject))
                 .limit(3)
                 .toList();
         if (!here.isEmpty()) {
@@ -90,7 +92,6 @@ final class BusyLog {
                     here.stream().map(SharedLease::toString).collect(Collectors.joining(", ")));
             return;
         }
-        Subject subject = demand.subjects().get(0);
         inspector
                 .holdersAsync(subject.kind(), subject.name())
                 .whenComplete((holders, failure) -> LOG.log(Level.WARNING, "{0}, {1}.", waits, text(holders, failure)));

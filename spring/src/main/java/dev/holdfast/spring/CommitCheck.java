@@ -2,7 +2,6 @@ package dev.holdfast.spring;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.PriorityOrdered;
@@ -39,7 +38,7 @@ final class CommitCheck implements BeanPostProcessor, PriorityOrdered {
 
         @Override
         public void beforeCommit(TransactionExecution transaction) {
-            if (!transaction.isReadOnly()) Set.copyOf(HeldLeases.all()).forEach(OpenTransaction::refuse);
+            if (!transaction.isReadOnly()) HeldLeases.all().forEach(OpenTransaction::refuse);
         }
     }
 }

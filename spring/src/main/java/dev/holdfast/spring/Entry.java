@@ -42,9 +42,11 @@ final class Entry {
         Entry entry = new Entry(demand, HeldLeases::find);
         if (entry.isComplete()) return entry;
         boolean acquired = false;
-        Subscription wait = demand.client().log().waiting(demand);
+        Subscription wait = () -> {};
         try {
-            Lease lease = entry.missing().blocking().acquire(demand.patience()).orElse(null);
+            LeaseSource source = entry.missing();
+            wait = demand.client().log().waiting(demand, source.awaited());
+            Lease lease = source.blocking().acquire(demand.patience()).orElse(null);
             if (lease == null) return null;
             entry.add(lease);
             demand.client().openInView().check(demand);
@@ -93,7 +95,7 @@ final class Entry {
      */
     void add(Lease lease) {
         List<Subject> subjects = missingSubjects();
-        SharedLease hold = new SharedLease(demand, lease, subjects.size());
+        SharedLease hold = new SharedLease(demand, lease, subjects);
         subjects.forEach(subject -> holds.put(key(subject), hold));
         demand.client().began(hold);
     }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -142,6 +143,7 @@ final class GuardReader {
         if (locked.value().isEmpty() == (locked.all().length == 0))
             throw new IllegalArgumentException("either one name or several in all must be given");
         String[] names = locked.value().isEmpty() ? locked.all() : new String[] {locked.value()};
+        AtomicBoolean warned = new AtomicBoolean();
         return new Guard(
                 place.label(),
                 place.method(),
@@ -150,7 +152,8 @@ final class GuardReader {
                         .<Guard.Names>map(name -> new LockedNames(
                                 place.label(),
                                 template(place, name),
-                                locked.value().isEmpty()))
+                                locked.value().isEmpty(),
+                                warned))
                         .toList(),
                 (holdfast, client, missing) -> LeaseSource.locks(holdfast, missing, options),
                 options.duration(),

@@ -10,7 +10,12 @@ import org.jspecify.annotations.Nullable;
 /** What guarded methods hold on each thread, so that nested calls go on at once instead of waiting for themselves. */
 final class HeldLeases {
 
-    private static final ThreadLocal<@Nullable Map<Key, SharedLease>> HOLDS = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable HeldLeases> HOLDS = new ThreadLocal<>();
+
+    private final Map<Key, SharedLease> byName = new HashMap<>();
+
+    /** How many names each lease has in {@link #byName}, so that a commit checks a lease once. */
+    private final Map<SharedLease, Integer> nameCounts = new HashMap<>();
 
     private HeldLeases() {}
 
@@ -18,14 +23,14 @@ final class HeldLeases {
     record Key(GuardedClient client, Subject subject) {}
 
     static @Nullable SharedLease find(Key key) {
-        Map<Key, SharedLease> holds = HOLDS.get();
-        return holds == null ? null : holds.get(key);
+        HeldLeases holds = HOLDS.get();
+        return holds == null ? null : holds.byName.get(key);
     }
 
-    /** All holds of this thread; one of several names counts once for each. */
+    /** All leases of this thread, each once. */
     static Collection<SharedLease> all() {
-        Map<Key, SharedLease> holds = HOLDS.get();
-        return holds == null ? List.of() : holds.values();
+        HeldLeases holds = HOLDS.get();
+        return holds == null ? List.of() : holds.nameCounts.keySet();
     }
 
     /**
@@ -36,23 +41,27 @@ final class HeldLeases {
      */
     static Map<Key, @Nullable SharedLease> enter(Entry entry) {
         Map<Key, @Nullable SharedLease> outer = new HashMap<>();
-        entry.holds().forEach((key, hold) -> outer.put(key, own().put(key, hold)));
+        entry.holds().forEach((key, hold) -> outer.put(key, own().replace(key, hold)));
         return outer;
     }
 
     static void leave(Map<Key, @Nullable SharedLease> outer) {
-        Map<Key, SharedLease> holds = own();
-        outer.forEach((key, hold) -> {
-            if (hold == null) holds.remove(key);
-            else holds.put(key, hold);
-        });
-        if (holds.isEmpty()) HOLDS.remove();
+        HeldLeases holds = own();
+        outer.forEach(holds::replace);
+        if (holds.byName.isEmpty()) HOLDS.remove();
     }
 
-    private static Map<Key, SharedLease> own() {
-        Map<Key, SharedLease> holds = HOLDS.get();
+    private @Nullable SharedLease replace(Key key, @Nullable SharedLease hold) {
+        SharedLease former = hold == null ? byName.remove(key) : byName.put(key, hold);
+        if (hold != null) nameCounts.merge(hold, 1, Integer::sum);
+        if (former != null) nameCounts.computeIfPresent(former, (same, count) -> count == 1 ? null : count - 1);
+        return former;
+    }
+
+    private static HeldLeases own() {
+        HeldLeases holds = HOLDS.get();
         if (holds == null) {
-            holds = new HashMap<>();
+            holds = new HeldLeases();
             HOLDS.set(holds);
         }
         return holds;

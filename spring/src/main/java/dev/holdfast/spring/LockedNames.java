@@ -2,18 +2,23 @@ package dev.holdfast.spring;
 
 import dev.holdfast.lock.internal.AsyncLog;
 import java.lang.System.Logger.Level;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.BaseStream;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.ReactiveAdapter;
+import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.util.ObjectUtils;
 
 /**
  * The locks that one name of {@link Locked} stands for. In {@code all}, a name with one collection or array gives a lock for each
- * element. Any other name gives one lock, and a warning if it has a collection. Thread-safe.
+ * element. Any other name gives one lock, and a warning if that lock stands for several elements. Thread-safe.
  */
 final class LockedNames implements Guard.Names {
 
@@ -22,10 +27,14 @@ final class LockedNames implements Guard.Names {
     private final String label;
     private final NameTemplate template;
     private final boolean isInAll;
-    private final AtomicBoolean warned = new AtomicBoolean();
+    private final AtomicBoolean warned;
 
-    /** @param label the annotation and the method, for messages */
-    LockedNames(String label, NameTemplate template, boolean isInAll) {
+    /**
+     * @param label the annotation and the method, for messages
+     * @param warned shared by the names of one method
+     */
+    LockedNames(String label, NameTemplate template, boolean isInAll, AtomicBoolean warned) {
+        this.warned = warned;
         this.label = label;
         this.template = template;
         this.isInAll = isInAll;
@@ -34,12 +43,14 @@ final class LockedNames implements Guard.Names {
     @Override
     public List<String> evaluate(@Nullable Object target, @Nullable Object[] arguments) {
         List<@Nullable Object> values = template.values(target, arguments);
+        if (isInAll) for (int part = 0; part < values.size(); part++) checkContainer(part, values.get(part));
         int[] collections = IntStream.range(0, values.size())
                 .filter(part -> values.get(part) instanceof Collection || ObjectUtils.isArray(values.get(part)))
                 .toArray();
         if (isInAll && collections.length == 1) return perElement(values, collections[0]);
         String name = template.join(values, 0, values.size());
-        if (collections.length > 0 && !warned.getAndSet(true)) warn();
+        if (collections.length > 0)
+            warnOfOneLock(isInAll ? "use only one collection in each name" : "move the name from value to all");
         return List.of(name);
     }
 
@@ -51,7 +62,13 @@ final class LockedNames implements Guard.Names {
                 ? collection
                 : Arrays.asList(ObjectUtils.toObjectArray(value));
         List<String> names = new ArrayList<>();
+        if (value instanceof byte[])
+            warnOfManyLocks("byte", "T(java.util.HexFormat).of().formatHex(" + template.expression(part) + ")");
+        else if (value instanceof char[]) warnOfManyLocks("character", "new String(" + template.expression(part) + ")");
         for (Object element : elements) {
+            if (!warned.get() && (element instanceof Map || isIterable(element)))
+                warnOfOneLock("write #{flatten(" + template.expression(part)
+                        + ")}, and give the bean a public method flatten that returns the inner elements in one list");
             String name = prefix + template.elementText(part, element) + suffix;
             // No lock has a blank name, and one blank entry must not fail a batch.
             names.add(name.isBlank() ? "[" + name + "]" : name);
@@ -59,13 +76,40 @@ final class LockedNames implements Guard.Names {
         return names;
     }
 
-    private void warn() {
-        LOG.log(
-                Level.WARNING,
-                "{0}: ''{1}'' takes one lock for a whole collection, so it does not exclude calls for the elements. To lock each"
-                        + " element, {2}.",
-                label,
-                template,
-                isInAll ? "use only one collection in each name" : "move the name from value to all");
+    /** These cannot be split like a collection: their names would change, and no longer exclude running instances. */
+    private void checkContainer(int part, @Nullable Object value) {
+        if (value == null || value instanceof CharSequence || value instanceof Collection || warned.get()) return;
+        String expression = template.expression(part);
+        if (value instanceof Map) warnOfOneLock("write #{" + expression + ".keySet()}");
+        else if (isIterable(value))
+            warnOfOneLock("write #{" + expression + ".![#this]}, or a property in place of #this");
+        else if (value instanceof BaseStream || isMultiValuePublisher(value))
+            warnOfOneLock(
+                    "collect the elements before the call, pass them as a list, and write that parameter, such as #{#ids}");
+    }
+
+    /** A path is one value, although it iterates over its segments. */
+    private static boolean isIterable(@Nullable Object value) {
+        return value instanceof Iterable && !(value instanceof Path);
+    }
+
+    private static boolean isMultiValuePublisher(Object value) {
+        ReactiveAdapter adapter = ReactiveAdapterRegistry.getSharedInstance().getAdapter(value.getClass());
+        return adapter != null && adapter.isMultiValue();
+    }
+
+    private void warnOfOneLock(String advice) {
+        warn(
+                "takes one lock for a whole collection, so it does not exclude calls for the elements. To lock each element, "
+                        + advice);
+    }
+
+    private void warnOfManyLocks(String element, String expression) {
+        warn("takes a lock for each " + element + ", so unrelated calls block each other. To take one lock, write #{"
+                + expression + "}");
+    }
+
+    private void warn(String problem) {
+        if (!warned.getAndSet(true)) LOG.log(Level.WARNING, "{0}: ''{1}'' {2}.", label, template, problem);
     }
 }

@@ -178,6 +178,11 @@ final class NameTemplate {
         return string;
     }
 
+    /** The source text of a part, without the delimiters. */
+    String expression(int index) {
+        return parts.get(index).getExpressionString();
+    }
+
     private String describe(Expression part) {
         return "#{" + part.getExpressionString() + "} in '" + text + "'";
     }

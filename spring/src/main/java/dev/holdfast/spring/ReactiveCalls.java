@@ -18,7 +18,6 @@ import org.springframework.aop.interceptor.ExposeInvocationInterceptor;
 import org.springframework.core.ReactiveAdapter;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.util.context.Context;
 import reactor.util.context.ContextView;
 
 /**
@@ -103,15 +102,16 @@ final class ReactiveCalls {
         private CompletableFuture<LeaseLostException> lost = new CompletableFuture<>();
 
         Subscribed(Demand demand, ContextView context) {
-            entry = new Entry(demand, key -> context.getOrDefault(key, null));
+            entry = new Entry(demand, new ReactiveLeases(context)::find);
             if (entry.isComplete()) {
                 asked = CompletableFuture.completedFuture(Optional.empty());
                 acquired = CompletableFuture.completedFuture(true);
                 return;
             }
-            Subscription wait = demand.client().log().waiting(demand);
+            LeaseSource source = entry.missing();
+            Subscription wait = demand.client().log().waiting(demand, source.awaited());
             Duration timeout = Objects.requireNonNullElse(demand.patience(), LeaseSource.FOREVER);
-            asked = entry.missing().async().apply(timeout).toCompletableFuture();
+            asked = source.async().apply(timeout).toCompletableFuture();
             acquired = asked.whenComplete((lease, failure) -> wait.close()).thenApply(lease -> {
                 lease.ifPresent(entry::add);
                 return lease.isPresent();
@@ -122,7 +122,7 @@ final class ReactiveCalls {
             return Mono.fromFuture(answer(), true).flatMapMany(held -> {
                 if (held) {
                     if (!guard.mayBeLost()) reportLoss(work);
-                    return next.contextWrite(Context.of(entry.holds()));
+                    return next.contextWrite(outer -> ReactiveLeases.with(entry, outer));
                 }
                 if (guard.onBusy() != OnBusy.SKIP)
                     return Flux.error(entry.demand().busy());

@@ -8,6 +8,7 @@ import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.internal.EngineLease;
 import java.lang.System.Logger.Level;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -25,19 +26,22 @@ final class SharedLease {
 
     private final Demand demand;
     private final Lease lease;
+    private final Set<Subject> subjects;
     private final String thread = Thread.currentThread().getName();
     private final AtomicInteger calls;
     private volatile boolean lost;
     private volatile boolean leftToExpire;
+    private volatile boolean detached;
 
     /** Shared by nested calls: each {@link MultiLease#whenLost} adds a listener to every lock. */
     private volatile @Nullable CompletionStage<LossCause> whenLost;
 
-    /** @param names how many names the lease has */
-    SharedLease(Demand demand, Lease lease, int names) {
+    /** @param subjects the names of the lease: those of the demand that no outer call holds */
+    SharedLease(Demand demand, Lease lease, List<Subject> subjects) {
         this.demand = demand;
         this.lease = lease;
-        this.calls = new AtomicInteger(names);
+        this.subjects = new HashSet<>(subjects);
+        this.calls = new AtomicInteger(subjects.size());
     }
 
     /** The lease of one lock. */
@@ -54,9 +58,20 @@ final class SharedLease {
         return !EngineLease.hasEnded(part(subject)) && calls.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
     }
 
+    /** Whether a nested call could {@link #enter} this lease for that name. */
+    boolean covers(HeldLeases.Key key) {
+        return demand.client().equals(key.client())
+                && has(key.subject())
+                && !isOver()
+                && !EngineLease.hasEnded(part(key.subject()));
+    }
+
+    /** Visits the locks only once, however many nested calls return a future. */
     void detachFromThread() {
+        if (detached) return;
         List<? extends Lease> parts = lease instanceof MultiLease several ? several.leases() : List.of(lease);
         for (Lease part : parts) if (part instanceof EngineLease own) own.detachFromThread();
+        detached = true;
     }
 
     /** Blocks for the release, if this was the last call. */
@@ -109,9 +124,9 @@ final class SharedLease {
         return demand.mayBeLost();
     }
 
-    /** Whether it is a hold of one of these names, among others perhaps. */
-    boolean isOfAny(Set<Subject> subjects) {
-        return demand.subjects().stream().anyMatch(subjects::contains);
+    /** Whether it is a lease of this name, among others perhaps. */
+    boolean has(Subject subject) {
+        return subjects.contains(subject);
     }
 
     /** What is held, for messages. */

@@ -13,16 +13,25 @@ import dev.holdfast.lock.testing.Logs;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.data.domain.Page;
+import org.springframework.data.domain.PageImpl;
 import org.springframework.transaction.support.TransactionTemplate;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.util.context.ContextView;
 
 /** Collections and arrays in the names of {@link Locked}. */
 class LockedCollectionsTest {
@@ -44,6 +53,31 @@ class LockedCollectionsTest {
         @Locked(all = "order:#{#ids}", onBusy = OnBusy.THROW)
         public <T> T each(Object ids, Supplier<T> work) {
             return work.get();
+        }
+
+        @Locked(all = {"order:#{#ids}", "copy:#{#ids}"})
+        public void twice(Object ids) {}
+
+        @Locked(
+                all = {
+                    "key:#{#cart.keySet()}",
+                    "page:#{#page.![#this]}",
+                    "nested:#{flatten(#nested)}",
+                    "bytes:#{T(java.util.HexFormat).of().formatHex(#bytes)}",
+                    "chars:#{new String(#chars)}"
+                })
+        public <T> T asAdvised(
+                Map<Integer, String> cart,
+                Page<Integer> page,
+                List<List<Integer>> nested,
+                byte[] bytes,
+                char[] chars,
+                Supplier<T> work) {
+            return work.get();
+        }
+
+        public List<Integer> flatten(List<List<Integer>> nested) {
+            return nested.stream().flatMap(List::stream).toList();
         }
 
         @Locked(all = "#{#names}")
@@ -210,7 +244,101 @@ class LockedCollectionsTest {
     @Test
     void anIterableThatIsNoCollectionStaysOneName() {
         Path path = Path.of("may", "report");
-        assertThat(orders.each(path, taken("order:" + path, "order:may"))).containsExactly("order:" + path);
+        try (Logs logs = Logs.of("dev.holdfast.spring")) {
+            assertThat(orders.each(path, taken("order:" + path, "order:may"))).containsExactly("order:" + path);
+            assertThat(orders.each(List.of(path), taken("order:" + path))).hasSize(1);
+            assertThat(orders.each(new Order(1), taken("order:Order[id=1]"))).hasSize(1);
+            assertThat(logs.warnings()).isEmpty();
+        }
+    }
+
+    static Stream<Arguments> containers() {
+        Page<Integer> page = new PageImpl<>(List.of(1, 2));
+        return Stream.of(
+                Arguments.of(Map.of(1, "tea"), "order:{1=tea}", "write #{#ids.keySet()}"),
+                Arguments.of(List.of(List.of(1, 2), List.of(3)), "order:[1, 2]", "write #{flatten(#ids)}"),
+                Arguments.of(page, "order:" + page, "write #{#ids.![#this]}"),
+                Arguments.of(Flux.just(1, 2), "order:FluxArray", "pass them as a list"),
+                Arguments.of(new byte[] {1, 2}, "order:2", "write #{T(java.util.HexFormat).of().formatHex(#ids)}"),
+                Arguments.of(new char[] {'a', 'b'}, "order:b", "write #{new String(#ids)}"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("containers")
+    void anotherContainerKeepsItsLockNamesAndWarnsOnce(Object ids, String name, String advice) {
+        try (Logs logs = Logs.of("dev.holdfast.spring")) {
+            for (int i = 0; i < 2; i++)
+                assertThat(orders.each(ids, taken(name))).hasSize(1);
+            assertThat(logs.messages()).singleElement().asString().contains("Orders.each", advice);
+        }
+    }
+
+    @Test
+    void aStreamIsStillRefusedAndTheWarningSaysWhatToPass() {
+        try (Logs logs = Logs.of("dev.holdfast.spring")) {
+            assertThatThrownBy(() -> orders.each(Stream.of(1, 2), () -> "ran"))
+                    .hasMessageContaining("differs from object to object");
+            assertThat(logs.messages()).singleElement().asString().contains("pass them as a list");
+        }
+    }
+
+    @Test
+    void aMethodWithSeveralNamesWarnsOnce() {
+        try (Logs logs = Logs.of("dev.holdfast.spring")) {
+            orders.twice(Map.of(1, "tea"));
+            assertThat(logs.warnings()).hasSize(1);
+        }
+    }
+
+    @Test
+    void theAdvisedExpressionsWork() {
+        String[] names = {"key:1", "page:2", "page:3", "nested:4", "nested:5", "bytes:0a0b", "chars:ab"};
+        try (Logs logs = Logs.of("dev.holdfast.spring")) {
+            assertThat(orders.asAdvised(
+                            Map.of(1, "tea"),
+                            new PageImpl<>(List.of(2, 3)),
+                            List.of(List.of(4), List.of(5)),
+                            new byte[] {10, 11},
+                            new char[] {'a', 'b'},
+                            taken(names)))
+                    .containsExactly(names);
+            assertThat(logs.warnings()).isEmpty();
+        }
+    }
+
+    @Test
+    void aCommitChecksAListOnceAndNoticesALossAfterEarlierCommits() {
+        Transactions transactions = new Transactions();
+        new CommitCheck().postProcessAfterInitialization(transactions, "transactions");
+        Runnable commit = () -> new TransactionTemplate(transactions).executeWithoutResult(status -> {});
+        orders.each(List.of(1, 2, 3), () -> {
+            assertThat(orders.each(List.of(3, 4), () -> HeldLeases.all().size()))
+                    .isEqualTo(2);
+            assertThat(HeldLeases.all()).hasSize(1);
+            commit.run();
+            locks.lease("order:2").orElseThrow().close();
+            assertThatThrownBy(commit::run).isInstanceOf(LeaseLostException.class);
+            return "ran";
+        });
+        commit.run();
+    }
+
+    @Test
+    void aNestedReactiveCallReentersAListWithoutCopyingIt() {
+        Mono<Integer> nested = orders.reactive(List.of(2), Mono.deferContextual(inner -> Mono.just(inner.size())));
+        assertThat(orders.reactive(IntStream.range(0, 300).boxed().toList(), nested)
+                        .block())
+                .isEqualTo(orders.reactive(List.of(1, 2), nested).block());
+    }
+
+    @Test
+    void aContextThatIsPassedFromCallToCallDoesNotKeepReleasedLeases() {
+        Mono<ContextView> capture = Mono.deferContextual(Mono::just);
+        ContextView first = orders.reactive(List.of(0), capture).block();
+        ContextView last = first;
+        for (int id = 0; id < 5; id++)
+            last = orders.reactive(List.of(id), capture).contextWrite(last).block();
+        assertThat(last.size()).isEqualTo(first.size());
     }
 
     @Test

@@ -15,7 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import reactor.core.publisher.Mono;
 
 /** A call that waits for long: the log says who waits for whom. */
 class LongWaitsTest {
@@ -42,6 +45,16 @@ class LongWaitsTest {
 
         @Locked("order")
         public void payLine() {}
+
+        @Locked(all = "#{#names}")
+        public void batch(List<String> names, Runnable work) {
+            work.run();
+        }
+
+        @Locked(all = "#{#names}")
+        public Mono<String> reactiveBatch(List<String> names) {
+            return Mono.just("ran");
+        }
     }
 
     private void awaitWaiter() {
@@ -76,6 +89,34 @@ class LongWaitsTest {
         assertThat(client.running()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"blocking", "nested", "reactive"})
+    void aBatchNamesTheLockThatItWaitsForAndItsHolder(String how) throws InterruptedException {
+        List<String> names = List.of("stock", "cart", "order");
+        Runnable batch = () -> orders.batch(names, () -> {});
+        try (Logs logs = Logs.of("dev.holdfast.spring")) {
+            CompletableFuture<?> waiting;
+            try (LockLease held = holdfast.lock("order").acquire()) {
+                waiting = switch (how) {
+                    case "blocking" -> CompletableFuture.runAsync(batch);
+                    case "nested" -> CompletableFuture.runAsync(() -> orders.batch(List.of("cart"), batch));
+                    default -> orders.reactiveBatch(names).toFuture();
+                };
+                awaitWaiter();
+                time.advance(Duration.ofSeconds(11));
+                Awaitility.await().until(() -> !logs.messages().isEmpty());
+                assertThat(logs.messages())
+                        .singleElement()
+                        .asString()
+                        .contains(
+                                "now waits for lock 'order', which is held by thread "
+                                        + Thread.currentThread().getName(),
+                                "token " + held.fencingToken());
+            }
+            waiting.join();
+        }
+    }
+
     @Test
     void anOutageIsNotBlamedOnAHolder() {
         try (TestServer server = TestServer.start();
@@ -84,7 +125,7 @@ class LongWaitsTest {
             Demand demand = new Demand(
                     offline, "charge", List.of(new Subject(Kind.SEMAPHORE, "gateway")), null, true, null, true);
             server.outage(Duration.ofHours(1));
-            offline.log().waiting(demand);
+            offline.log().waiting(demand, () -> demand.subjects().get(0));
             time.advance(Duration.ofSeconds(11));
             Awaitility.await()
                     .atMost(Duration.ofMinutes(1))
