@@ -64,7 +64,8 @@ final class MetricsPage {
               A segment with `@`, such as a mail address, never becomes a group. `MeterOptions.withTagger` replaces these rules.
             - **A name without a colon becomes a group of its own**, so prefer `user:alice` to `user-alice`. Beyond %1$d groups (`withMostGroups`), new
               ones are reported as `%2$s`, which is logged once. By default, names with a digit, like `order-42` or a UUID, get only 20 of the groups.
-            - **Timers** publish a maximum and twelve buckets from 100 µs to 30 s; `withObjectives` and `withPercentileHistogram` change those.
+            - **Timers** publish a maximum and twelve buckets from 100 µs to 30 s. Waits and holds also have 60, 120, 300 and 1 000 s.
+              `withObjectives` replaces all of these, and `withPercentileHistogram` adds finer ones up to 30 s.
             - **Gauges** are computed on each scrape and cover this process only. An `Inspector` shows the holders and waiters of all processes.
             """.formatted(
                     MeterOptions.DEFAULT_MOST_GROUPS,

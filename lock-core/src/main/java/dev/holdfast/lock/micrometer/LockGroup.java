@@ -37,10 +37,10 @@ final class LockGroup {
         this.kind = MeterTag.value(kind);
         this.group = group;
         this.snapshot = snapshot;
-        acquire = new TaggedMeters<>(Outcome.class, each -> timer(LockMeter.ACQUIRE, each))
+        acquire = new TaggedMeters<>(Outcome.class, each -> longTimer(LockMeter.ACQUIRE, each))
                 .with(Outcome.ACQUIRED, Outcome.TIMEOUT);
         arrivals = new TaggedMeters<>(Arrival.class, each -> counter(LockMeter.ARRIVALS, each)).with(Arrival.values());
-        hold = new TaggedMeters<>(ReleaseOutcome.class, each -> timer(LockMeter.HOLD, each))
+        hold = new TaggedMeters<>(ReleaseOutcome.class, each -> longTimer(LockMeter.HOLD, each))
                 .with(ReleaseOutcome.RELEASED);
         lost = new TaggedMeters<>(LossCause.class, each -> counter(LockMeter.LOST, each)).with(LossCause.values());
         abandoned = counter(LockMeter.ABANDONED);
@@ -91,8 +91,8 @@ final class LockGroup {
         return registry.config().clock().monotonicTime();
     }
 
-    private Timer timer(LockMeter meter, String value) {
-        return meter.definition().timer(registry, options, kind, group, value);
+    private Timer longTimer(LockMeter meter, String value) {
+        return meter.definition().timer(registry, options.forWaitsAndHolds(), kind, group, value);
     }
 
     private Counter counter(LockMeter meter, String value) {

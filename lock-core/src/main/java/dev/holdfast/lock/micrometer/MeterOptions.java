@@ -34,19 +34,30 @@ public final class MeterOptions {
             .map(micros -> Duration.ofNanos(micros * 1000L))
             .toList();
 
-    private static final MeterOptions DEFAULTS =
-            new MeterOptions(null, DEFAULT_MOST_GROUPS, OBJECTIVES, false, Tags.empty());
+    /** Waits and holds can take minutes, and a percentile is never shown above the top bucket. */
+    private static final List<Duration> WAIT_AND_HOLD_OBJECTIVES = Stream.concat(
+                    OBJECTIVES.stream(), Stream.of(60, 120, 300, 1_000).map(Duration::ofSeconds))
+            .toList();
+
+    private static final MeterOptions DEFAULTS = new MeterOptions(null, DEFAULT_MOST_GROUPS, null, false, Tags.empty());
 
     /** Null for the default, which has state and so is created for each use. */
     private final @Nullable NameTagger tagger;
 
     private final int mostGroups;
-    private final List<Duration> objectives;
+
+    /** Null for the defaults, which depend on the timer. */
+    private final @Nullable List<Duration> objectives;
+
     private final boolean histogram;
     private final Tags tags;
 
     private MeterOptions(
-            @Nullable NameTagger tagger, int mostGroups, List<Duration> objectives, boolean histogram, Tags tags) {
+            @Nullable NameTagger tagger,
+            int mostGroups,
+            @Nullable List<Duration> objectives,
+            boolean histogram,
+            Tags tags) {
         this.tagger = tagger;
         this.mostGroups = mostGroups;
         this.objectives = objectives;
@@ -56,9 +67,10 @@ public final class MeterOptions {
 
     /**
      * {@return the defaults: a name's group is the part before its first colon, with at most 100 groups; timers have
-     * twelve buckets from 100 µs to 30 s} A name without a colon is its own group. Names with a digit and no colon, such
-     * as {@code order-42}, get a fifth of the groups (at least 20). The prefixes {@code lock:} and {@code locks:}, and those
-     * of the Spring adapters, are skipped. A {@linkplain #withTagger tagger} replaces these rules.
+     * twelve buckets from 100 µs to 30 s, and waits and holds four more up to 1 000 s} A name without a colon is its own
+     * group. Names with a digit and no colon, such as {@code order-42}, get a fifth of the groups (at least 20). The
+     * prefixes {@code lock:} and {@code locks:}, and those of the Spring adapters, are skipped. A
+     * {@linkplain #withTagger tagger} replaces these rules.
      */
     public static MeterOptions defaults() {
         return DEFAULTS;
@@ -78,8 +90,8 @@ public final class MeterOptions {
      * Sets how many groups of names get their own meters. Further groups are counted together as {@value
      * NameTagger#OTHER}.
      *
-     * @param mostGroups from 1 to 1 000 000. Each group takes some 80 Prometheus series for each kind of lock that it
-     *     is used for, 16 more for each way in which calls and holds have failed, and a few for elections and gates
+     * @param mostGroups from 1 to 1 000 000. Each group takes some 90 Prometheus series for each kind of lock that it
+     *     is used for, 20 more for each way in which calls and holds have failed, and a few for elections and gates
      * @return a copy with this setting
      */
     public MeterOptions withMostGroups(int mostGroups) {
@@ -126,8 +138,15 @@ public final class MeterOptions {
         return (tagger != null ? tagger : new DefaultTagger(mostGroups)).capped(mostGroups);
     }
 
+    /** These options for the timers of waits and holds. */
+    MeterOptions forWaitsAndHolds() {
+        return objectives != null
+                ? this
+                : new MeterOptions(tagger, mostGroups, WAIT_AND_HOLD_OBJECTIVES, histogram, tags);
+    }
+
     Duration[] objectives() {
-        return objectives.toArray(Duration[]::new);
+        return (objectives != null ? objectives : OBJECTIVES).toArray(Duration[]::new);
     }
 
     boolean histogram() {

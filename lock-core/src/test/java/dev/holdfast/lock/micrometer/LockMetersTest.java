@@ -32,6 +32,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MockClock;
 import io.micrometer.core.instrument.config.MeterFilter;
+import io.micrometer.core.instrument.distribution.DistributionStatisticConfig;
 import io.micrometer.core.instrument.simple.SimpleConfig;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.lang.management.ManagementFactory;
@@ -102,6 +103,54 @@ class LockMetersTest {
 
     private long timed(LockMeter meter, String... tags) {
         return registry.get(meter.definition().name()).tags(tags).timer().count();
+    }
+
+    private List<Double> bucketsInSeconds(LockMeter meter) {
+        return Arrays.stream(registry.get(meter.definition().name())
+                        .timer()
+                        .takeSnapshot()
+                        .histogramCounts())
+                .map(bucket -> bucket.bucket(TimeUnit.SECONDS))
+                .toList();
+    }
+
+    @Test
+    void onlyWaitsAndHoldsHaveBucketsAboveThirtySeconds() {
+        locks.lock("import").tryAcquire().orElseThrow().close();
+        List<Double> common = List.of(0.0001, 0.0003, 0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1.0, 3.0, 10.0, 30.0);
+        List<Double> longer = new ArrayList<>(common);
+        longer.addAll(List.of(60.0, 120.0, 300.0, 1000.0));
+        assertThat(bucketsInSeconds(LockMeter.ACQUIRE)).isEqualTo(longer);
+        assertThat(bucketsInSeconds(LockMeter.HOLD)).isEqualTo(longer);
+        assertThat(bucketsInSeconds(LockMeter.RENEWAL_LAG)).isEqualTo(common);
+    }
+
+    @Test
+    void theUsersOwnBucketsReplaceAllDefaults() {
+        MeterOptions own = MeterOptions.defaults().withObjectives(Duration.ofSeconds(5));
+        try (Locks client = client(store, LockMeters.on(registry, own.withMostGroups(7)))) {
+            client.lock("import").tryAcquire().orElseThrow().close();
+        }
+        for (LockMeter meter : List.of(LockMeter.ACQUIRE, LockMeter.HOLD, LockMeter.RENEWAL_LAG))
+            assertThat(bucketsInSeconds(meter)).containsExactly(5.0);
+    }
+
+    @Test
+    void thePercentileHistogramGetsNoFineBucketsAboveThirtySeconds() {
+        List<Double> limits = new ArrayList<>();
+        registry.config().meterFilter(new MeterFilter() {
+            @Override
+            public DistributionStatisticConfig configure(Meter.Id id, DistributionStatisticConfig config) {
+                if (id.getName().equals(LockMeter.HOLD.definition().name()))
+                    config.getHistogramBuckets(true).forEach(nanos -> limits.add(nanos / 1e9));
+                return config;
+            }
+        });
+        try (Locks client =
+                client(store, LockMeters.on(registry, MeterOptions.defaults().withPercentileHistogram(true)))) {
+            client.lock("import").tryAcquire().orElseThrow().close();
+        }
+        assertThat(limits).hasSizeGreaterThan(60).endsWith(30.0, 60.0, 120.0, 300.0, 1000.0);
     }
 
     private double counted(LockMeter meter, String... tags) {
