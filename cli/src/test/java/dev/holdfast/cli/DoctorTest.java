@@ -20,9 +20,11 @@ import dev.holdfast.redis.connection.ServerUri;
 import dev.holdfast.redis.jedis.JedisTransport;
 import dev.holdfast.redis.jedis.connection.JedisConnector;
 import dev.holdfast.redis.testing.BusyServer;
+import dev.holdfast.redis.testing.ClusterServers;
 import dev.holdfast.redis.testing.CommandProxy;
 import dev.holdfast.redis.testing.HostedRedis;
 import dev.holdfast.redis.testing.RedisServer;
+import dev.holdfast.rig.Ports;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -225,6 +227,78 @@ class DoctorTest {
         assertThat(problems(server.uri(), "--user", "shop"))
                 .isNotEmpty()
                 .allMatch(each -> each.get("remedy").getAsString().equals("ACL SETUSER shop +get"));
+    }
+
+    @Test
+    void aMissingInfoPermissionIsANoteThatSaysWhatIsLost() {
+        server.command("ACL", "SETUSER", "older", "on", ">older", "~*", "&*", "+@all", "-info", "-cluster", "-asking");
+        Output output = Output.of("doctor", "--redis", server.uri(), "--user", "older");
+        assertThat(output.exitCode()).isZero();
+        assertThat(output.text()).contains("ACL SETUSER older +info").doesNotContain("cluster");
+        assertThat(output.text().lines())
+                .anySatisfy(line -> assertThat(line)
+                        .startsWith("note")
+                        .contains("lacks +info", "grace period", "Quorums and regional counters"));
+        server.command("ACL", "SETUSER", "older", "-evalsha");
+        assertThat(problems(server.uri(), "--user", "older"))
+                .extracting(each -> each.get("remedy").getAsString())
+                .containsExactly("ACL SETUSER older +evalsha");
+    }
+
+    @Test
+    void onAClusterOnlyClusterInfoIsOptional() {
+        try (ClusterServers cluster = ClusterServers.start(1, 0, "--appendonly", "yes")) {
+            RedisServer node = cluster.primaries().get(0);
+            node.command("ACL", "SETUSER", "older", "on", ">older", "~*", "&*", "+@all", "-cluster|info");
+            Output output = Output.of("doctor", "--redis", node.uri(), "--user", "older");
+            assertThat(output.exitCode()).as(output.text()).isZero();
+            assertThat(output.text()).contains("note     older lacks +cluster|info", "ACL SETUSER older +cluster|info");
+            node.command("ACL", "SETUSER", "older", "+cluster|info", "-cluster|nodes");
+            assertThat(problems(node.uri(), "--user", "older"))
+                    .extracting(each -> each.get("remedy").getAsString())
+                    .containsExactly("ACL SETUSER older +cluster|nodes");
+        }
+    }
+
+    @Test
+    void permissionsAreCheckedAndAdvisedWithinTheNamespace() {
+        server.command("ACL", "SETUSER", "confined", "on", "resetchannels", "+@all", "~production:holdfast:*");
+        String[] options = {"--namespace", "production", "--user", "confined"};
+        String fix = "ACL SETUSER confined &production:holdfast:client:*";
+        assertThat(problems(server.uri(), options))
+                .extracting(each -> each.get("remedy").getAsString())
+                .containsExactly(fix);
+        server.command(fix.split(" ", -1));
+        assertThat(problems(server.uri(), options)).isEmpty();
+        assertThat(problems(server.uri(), "--user", "confined")).isNotEmpty();
+        assertThat(problems(server.uri(), "--namespace", "staging", "--user", "confined"))
+                .isNotEmpty();
+    }
+
+    @Test
+    void aSentinelsPasswordIsToldFromThePrimarysEvenIfAnotherSentinelIsDown() {
+        try (RedisServer primary = RedisServer.start("--requirepass", "right", "--appendonly", "yes");
+                RedisServer sentinel = RedisServer.startSentinel(
+                        "sentinel monitor shop " + primary.host() + " " + primary.port() + " 2",
+                        "requirepass sesame")) {
+            String hosts = sentinel.host() + ":" + sentinel.port() + "," + sentinel.host() + ":" + Ports.free();
+            String uri = "redis-sentinel://:right@" + hosts + "/0?sentinelPassword=sesame#shop";
+            assertThat(problems(uri)).isEmpty();
+            assertThat(Output.of("doctor", "--redis", uri.replace("sesame", "")).text())
+                    .contains("a Sentinel requires a password", "sentinelPassword");
+            assertThat(Output.of("doctor", "--redis", uri.replace("sesame", "canary"))
+                            .text())
+                    .contains("a Sentinel rejects", "sentinelPassword")
+                    .doesNotContain("canary");
+            assertThat(Output.of("doctor", "--redis", uri.replace(":right@", ""))
+                            .text())
+                    .contains(primary.port() + " requires a password", "user:password@")
+                    .doesNotContain("Sentinel");
+            assertThat(Output.of("doctor", "--json", "--redis", sentinel.uri("default", "sesame"))
+                            .text())
+                    .contains("redis-sentinel://" + sentinel.host(), "sentinelPassword")
+                    .doesNotContain("sesame");
+        }
     }
 
     @Test

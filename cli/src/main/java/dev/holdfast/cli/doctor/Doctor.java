@@ -7,6 +7,7 @@ import dev.holdfast.lock.internal.DeadlockFinder;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.redis.RedisLeaseStore;
 import dev.holdfast.redis.RedisTransport;
+import dev.holdfast.redis.connection.Address;
 import dev.holdfast.redis.connection.CommandConnection;
 import dev.holdfast.redis.connection.Endpoint;
 import dev.holdfast.redis.jedis.connection.JedisConnector;
@@ -52,7 +53,12 @@ public final class Doctor {
         try {
             servers = connector.primaries();
         } catch (HoldfastException e) {
-            return List.of(Refusal.explain(connector.uri().hosts().get(0), String.valueOf(e.getMessage())));
+            Address first = connector.uri().hosts().get(0);
+            String message = String.valueOf(e.getMessage());
+            return List.of(
+                    connector.uri().primary() == null
+                            ? Refusal.explain(first, message)
+                            : Refusal.explainSentinel(first, message));
         }
         for (Endpoint server : servers) findings.addAll(examine(server, user));
         boolean usable = findings.stream()
@@ -71,7 +77,7 @@ public final class Doctor {
             return List.of(Refusal.explain(endpoint.address(), String.valueOf(e.getMessage())));
         }
         try {
-            return new ServerCheck(endpoint.address(), server, clock, user, keyPrefix).run();
+            return new ServerCheck(connector.uri(), endpoint.address(), server, clock, user, keyPrefix).run();
         } finally {
             server.close();
         }

@@ -5,7 +5,33 @@ import dev.holdfast.redis.connection.Address;
 /** Explains why a server cannot be used at all. */
 final class Refusal {
 
+    static final String SENTINEL_LOGIN =
+            "Sentinels have their own login: set the URI parameters sentinelUser and sentinelPassword.";
+
     private Refusal() {}
+
+    /** For a failure of the Sentinels, which do not get the user and password before the host. */
+    static Finding explainSentinel(Address first, String message) {
+        if (isWrongPassword(message))
+            return Finding.problem(
+                    "password",
+                    "a Sentinel rejects the username or password",
+                    SENTINEL_LOGIN + " In a password, encode & as %26, ; as %3B, # as %23 and % as %25.");
+        if (message.contains("NOAUTH"))
+            return Finding.problem("password", "a Sentinel requires a password", SENTINEL_LOGIN);
+        if (message.contains("NOPERM"))
+            return Finding.problem(
+                    "rights",
+                    "a Sentinel denies access: " + message,
+                    "Grant the ACL permissions that docs/security.md lists for Sentinels.");
+        return explain(first, message);
+    }
+
+    private static boolean isWrongPassword(String message) {
+        return message.contains("WRONGPASS")
+                || message.contains("invalid password")
+                || message.contains("invalid username");
+    }
 
     static Finding explain(Address server, String message) {
         if (message.contains("BUSY"))
@@ -14,16 +40,14 @@ final class Refusal {
                     server + " is blocked by a running script",
                     "Stop it with redis-cli SCRIPT KILL, which works unless it has already written. SLOWLOG GET"
                             + " identifies it. Holdfast's own scripts take microseconds.");
-        if (message.contains("WRONGPASS")
-                || message.contains("invalid password")
-                || message.contains("invalid username"))
+        if (isWrongPassword(message))
             return Finding.problem(
                     "password",
                     server + " rejects the username or password",
                     "Check the URI. In a password, encode / as %2F, ? as %3F, # as %23 and % as %25.");
         if (message.contains("NOAUTH"))
             return Finding.problem(
-                    "password", server + " requires a password", "Add it to the URI: redis://user:password@host:6379");
+                    "password", server + " requires a password", "In the URI, put user:password@ before the host.");
         if (message.contains("NOPERM"))
             return Finding.problem(
                     "rights",

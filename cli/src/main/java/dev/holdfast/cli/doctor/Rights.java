@@ -21,27 +21,64 @@ import java.util.Objects;
 final class Rights {
 
     private static final String LINE = "ACL SETUSER app ";
-    private static final List<String> FEATURES = List.of("every client", "locks", "counters");
+    private static final String CLUSTER = "if it is a cluster";
+    private static final List<String> FEATURES = List.of("every client", "locks", "counters", CLUSTER);
+
+    /** The permissions without which locks and counters still work, and what is lost. */
+    private static final Map<String, String> OPTIONAL = Map.of(
+            "+info",
+            "the grace period is off, so holders cannot reclaim their locks after a failover, and evictions go"
+                    + " undetected. Quorums and regional counters need it",
+            "+cluster|info",
+            "a shard's grace period may begin only at a client's next call, and not as soon as the cluster is up");
 
     /** No command that is asked for has more arguments that must be there. */
     private static final int MOST_ARGUMENTS = 5;
 
     private final CommandConnection server;
     private final String user;
+    private final String keyPrefix;
 
-    Rights(CommandConnection server, String user) {
+    /** The key prefix is the namespace and a colon, or empty. It also applies to channels. */
+    Rights(CommandConnection server, String user, String keyPrefix) {
+        this.keyPrefix = keyPrefix;
         this.server = server;
         this.user = user;
     }
 
-    /** What is missing, by the feature that needs it, as rules of an ACL. */
-    Map<String, List<String>> missing() {
-        Map<String, List<String>> missing = new LinkedHashMap<>();
+    /** A problem for each feature that lacks permissions, and a note for each optional permission that is missing. */
+    List<Finding> check(boolean isCluster) {
+        List<Finding> findings = new ArrayList<>();
+        List<Finding> notes = new ArrayList<>();
         documented().forEach((feature, rules) -> {
-            List<String> refused = rules.stream().filter(this::isMissing).toList();
-            if (!refused.isEmpty()) missing.put(feature, refused);
+            if (feature.equals(CLUSTER) && !isCluster) return;
+            List<String> required = new ArrayList<>();
+            for (String rule : rules.stream()
+                    .map(this::inNamespace)
+                    .filter(this::isMissing)
+                    .toList()) {
+                String loss = OPTIONAL.get(rule);
+                if (loss == null) required.add(rule);
+                else notes.add(Finding.note("rights", user + " lacks " + rule + ": " + loss, grant(List.of(rule))));
+            }
+            if (!required.isEmpty())
+                findings.add(Finding.problem(
+                        "rights",
+                        user + " lacks ACL permissions for " + (feature.equals(CLUSTER) ? "a cluster" : feature),
+                        grant(required)));
         });
-        return missing;
+        if (findings.isEmpty())
+            findings.add(Finding.ok("rights", user + " has the ACL permissions for locks and counters"));
+        findings.addAll(notes);
+        return findings;
+    }
+
+    private String inNamespace(String rule) {
+        return rule.startsWith("+") ? rule : rule.charAt(0) + keyPrefix + rule.substring(1);
+    }
+
+    private String grant(List<String> rules) {
+        return "ACL SETUSER " + user + " " + String.join(" ", rules);
     }
 
     private boolean isMissing(String rule) {

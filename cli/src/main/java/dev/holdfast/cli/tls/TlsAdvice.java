@@ -8,6 +8,8 @@ public final class TlsAdvice {
 
     private static final Pattern UNTRUSTED = Pattern.compile("certification path|PKIX|trustAnchors");
 
+    private static final Pattern OTHER_HOST = Pattern.compile("No subject alternative|No name matching");
+
     /** Redis closes the connection right after its alert, so the client often sees only the failed write. */
     private static final Pattern CUT_OFF = Pattern.compile(
             "Broken pipe|Connection reset|fatal alert|end of stream|terminated the handshake|closed by");
@@ -19,6 +21,11 @@ public final class TlsAdvice {
         if (!failure.startsWith("cannot connect")) return Optional.empty();
         if (UNTRUSTED.matcher(failure).find())
             return Optional.of("The server's certificate is not trusted: pass its CA with --cacert FILE.");
+        if (OTHER_HOST.matcher(failure).find())
+            return Optional.of(
+                    "The server's certificate has no subject alternative name (SAN) for this host: use a name"
+                            + " that it lists, or reissue it. If Sentinels or cluster nodes announce IP addresses, see"
+                            + " docs/security.md.");
         if (!isCutOff(failure)) return Optional.empty();
         return Optional.of(
                 hasCertificate

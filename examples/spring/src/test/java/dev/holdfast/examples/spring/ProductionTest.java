@@ -119,6 +119,8 @@ class ProductionTest {
         try (Holdfast shop = connect(() -> new Credentials("shop", password.get()));
                 LockLease lease = shop.lock("import:" + SUPPLIER).acquire()) {
             assertThat(ProductionCommands.run(folder, variables, "inspect")).contains("" + lease.fencingToken());
+            assertThat(ProductionCommands.run(folder, variables, "doctor"))
+                    .contains("shop has the ACL permissions", "no deadlocks");
 
             rotate(old, "new-secret", () -> password.set("new-secret"));
             until(() -> catchThrowable(lease::renew) == null);

@@ -2,6 +2,7 @@ package dev.holdfast.redis.jedis.connection;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.HoldfastException;
+import dev.holdfast.lock.internal.Failures;
 import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.Credentials;
@@ -139,7 +140,8 @@ public record JedisConnector(
                 connection = Futures.join(connector.connect(host));
                 return Futures.join(connection.command(command));
             } catch (HoldfastException e) {
-                failure = e;
+                // A refusal is more informative than an unreachable host.
+                if (failure == null || Failures.isTransient(failure)) failure = e;
             } finally {
                 if (connection != null) connection.close();
             }
