@@ -1,10 +1,13 @@
 package dev.holdfast.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Timeout.ThreadMode.SEPARATE_THREAD;
 
 import dev.holdfast.lock.HoldfastException;
+import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.redis.connection.ServerUri;
 import dev.holdfast.redis.jedis.JedisTransport;
 import dev.holdfast.redis.testing.Authority;
@@ -15,13 +18,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.JedisClientConfig;
 
@@ -107,6 +115,114 @@ class MutualTlsTest {
                         .text())
                 .contains("Redis is running")
                 .doesNotContain("certificate");
+    }
+
+    private static String doctor(String uri) {
+        return Output.of(
+                        "doctor",
+                        "--redis",
+                        uri,
+                        "--cacert",
+                        pem("ca"),
+                        "--cert",
+                        pem("client"),
+                        "--key",
+                        key("client"))
+                .text();
+    }
+
+    @Test
+    void doctorNamesACertificateThatLacksTheHost() {
+        String advice = "no subject alternative name (SAN) for this host";
+        assertThat(doctor("rediss://127.0.0.1:" + port)).contains(advice).doesNotContain("Redis is running");
+        assertThat(doctor(uri())).doesNotContain(advice);
+        int other = Ports.free();
+        // The client's certificate has no alternative names at all.
+        try (RedisServer unnamed = RedisServer.start(authority.settings(other).toArray(String[]::new))) {
+            unnamed.command("CONFIG", "SET", "tls-cert-file", pem("client"), "tls-key-file", key("client"));
+            for (String host : List.of("localhost", "127.0.0.1"))
+                assertThat(doctor("rediss://" + host + ":" + other)).contains(advice);
+        }
+    }
+
+    @Test
+    void theSentinelUriThatDoctorSuggestsKeepsTls() {
+        int tlsPort = Ports.free();
+        try (RedisServer sentinel = RedisServer.startSentinel(
+                "tls-port " + tlsPort,
+                "tls-cert-file " + pem("server"),
+                "tls-key-file " + key("server"),
+                "tls-ca-cert-file " + pem("ca"))) {
+            assertThat(doctor("rediss://localhost:" + tlsPort)).contains("rediss-sentinel://localhost:" + tlsPort);
+            assertThat(Output.of("doctor", "--redis", sentinel.uri()).text()).contains("redis-sentinel://");
+        }
+    }
+
+    private static List<String> warningsOfConnect(JedisClientConfig config) {
+        List<String> warnings = new CopyOnWriteArrayList<>();
+        Logger logger = Logger.getLogger("dev.holdfast.cli");
+        AsyncLog.flush();
+        logger.setFilter(entry -> warnings.add(new SimpleFormatter().formatMessage(entry)));
+        try {
+            connect(uri(), config);
+            AsyncLog.flush();
+            return warnings;
+        } finally {
+            logger.setFilter(null);
+        }
+    }
+
+    @Test
+    void eachConnectReadsTheFilesAndKeepsTheLastGoodOnes(@TempDir Path mounted) throws IOException {
+        // The server accepts none of these, as if they had expired.
+        Authority expired = new Authority(mounted);
+        Path ca = expired.certificates("ca");
+        Path certificate = expired.certificates("client");
+        Path key = expired.key("client");
+        JedisClientConfig config = settings(
+                uri(), Map.of("HOLDFAST_CACERT", "" + ca, "HOLDFAST_CERT", "" + certificate, "HOLDFAST_KEY", "" + key));
+        String oldKey = Files.readString(key);
+        assertThatThrownBy(() -> connect(uri(), config)).isInstanceOf(HoldfastException.class);
+        Files.copy(authority.certificates("ca"), ca, REPLACE_EXISTING);
+        assertThatThrownBy(() -> connect(uri(), config)).isInstanceOf(HoldfastException.class);
+        Files.copy(authority.certificates("client"), certificate, REPLACE_EXISTING);
+        Files.copy(authority.key("client"), key, REPLACE_EXISTING);
+        connect(uri(), config);
+
+        Files.writeString(key, oldKey);
+        assertThat(warningsOfConnect(config))
+                .singleElement()
+                .asString()
+                .contains("previous certificates", "client.key");
+        assertThat(warningsOfConnect(config)).isEmpty();
+        for (Path file : List.of(key, certificate, ca)) {
+            Files.writeString(file, Files.readString(file).substring(0, 100));
+            connect(uri(), config);
+            Files.delete(file);
+            connect(uri(), config);
+        }
+    }
+
+    @Test
+    @Timeout(value = 120, threadMode = SEPARATE_THREAD)
+    void aPipeIsReadOnceWhileTheFileBesideItIsReadAgain(@TempDir Path mounted) throws Exception {
+        Path pipe = mounted.resolve("key");
+        assertThat(new ProcessBuilder("mkfifo", "" + pipe).start().waitFor()).isZero();
+        Path certificate = Files.copy(authority.certificates("client"), mounted.resolve("client.pem"));
+        Process writer = new ProcessBuilder("cp", key("client"), "" + pipe).start();
+        try {
+            JedisClientConfig config = settings(
+                    uri(),
+                    Map.of("HOLDFAST_CACERT", pem("ca"), "HOLDFAST_CERT", "" + certificate, "HOLDFAST_KEY", "" + pipe));
+            assertThat(warningsOfConnect(config)).isEmpty();
+            Files.writeString(certificate, "");
+            assertThat(warningsOfConnect(config))
+                    .singleElement()
+                    .asString()
+                    .contains("client.pem contains no PEM certificate");
+        } finally {
+            writer.destroy();
+        }
     }
 
     @Test

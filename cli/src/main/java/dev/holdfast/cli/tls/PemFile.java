@@ -39,11 +39,13 @@ final class PemFile {
     private static final byte[] VERSION_ZERO = {0x02, 0x01, 0x00};
 
     private final Path path;
+    private final boolean isPipe;
     private final List<MatchResult> blocks;
 
     /** Reads the file once, so that it may be a pipe. */
     PemFile(Path path) {
         this.path = path;
+        this.isPipe = !Files.isRegularFile(path);
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(MAX_BYTES + 1);
             if (bytes.length > MAX_BYTES) throw new IllegalArgumentException(path + " is larger than 4 MiB");
@@ -56,6 +58,13 @@ final class PemFile {
             throw new IllegalArgumentException(
                     "cannot read " + path + ": " + e.getClass().getSimpleName(), e);
         }
+    }
+
+    /** The file as it is now. A pipe keeps its content, since a second read would block or find nothing. */
+    PemFile reread() {
+        if (isPipe) return this;
+        if (!Files.isRegularFile(path)) throw new IllegalArgumentException(path + " is missing, or not a regular file");
+        return new PemFile(path);
     }
 
     /** At least one, in the order of the file. */

@@ -37,7 +37,7 @@ public record TlsSettings(
     private static final String KEY_STORE = "javax.net.ssl.keyStore";
 
     /**
-     * Reads the files.
+     * Reads the files. The result reads the PEM files again for each connection.
      *
      * @param jvm the system properties
      * @throws IllegalArgumentException if a file is unusable, with a message for the user
@@ -66,22 +66,34 @@ public record TlsSettings(
     }
 
     private static void trust(SslOptions.Builder options, Path file) throws GeneralSecurityException, IOException {
+        PemFile pem = new PemFile(file);
+        ReloadingStore store = new ReloadingStore(trustStore(pem), () -> trustStore(pem.reread()));
+        options.trustStoreType(STORE_TYPE).truststore(store, STORE_PASSWORD.toCharArray());
+    }
+
+    private static byte[] trustStore(PemFile pem) throws GeneralSecurityException, IOException {
         KeyStore store = emptyStore();
-        for (Certificate each : new PemFile(file).certificates()) store.setCertificateEntry("ca" + store.size(), each);
-        options.trustStoreType(STORE_TYPE).truststore(resource(store), STORE_PASSWORD.toCharArray());
+        for (Certificate each : pem.certificates()) store.setCertificateEntry("ca" + store.size(), each);
+        return serialized(store);
     }
 
     private void present(SslOptions.Builder options, Path file) throws GeneralSecurityException, IOException {
         PemFile pem = new PemFile(file);
-        List<Certificate> chain = pem.certificates();
         PemFile keyFile = key == null || key.equals(file) ? pem : new PemFile(key);
+        ReloadingStore store =
+                new ReloadingStore(keyStore(pem, keyFile), () -> keyStore(pem.reread(), keyFile.reread()));
+        options.keyStoreType(STORE_TYPE).keystore(store, STORE_PASSWORD.toCharArray());
+    }
+
+    private static byte[] keyStore(PemFile pem, PemFile keyFile) throws GeneralSecurityException, IOException {
+        List<Certificate> chain = pem.certificates();
         KeyStore store = emptyStore();
         store.setKeyEntry(
                 "client",
                 keyFile.key(chain.get(0).getPublicKey()),
                 STORE_PASSWORD.toCharArray(),
                 chain.toArray(Certificate[]::new));
-        options.keyStoreType(STORE_TYPE).keystore(resource(store), STORE_PASSWORD.toCharArray());
+        return serialized(store);
     }
 
     /** An unusable key store is no error, since the server may want no certificate. */
@@ -109,9 +121,9 @@ public record TlsSettings(
         return store;
     }
 
-    private static SslOptions.Resource resource(KeyStore store) throws GeneralSecurityException, IOException {
+    private static byte[] serialized(KeyStore store) throws GeneralSecurityException, IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         store.store(bytes, STORE_PASSWORD.toCharArray());
-        return () -> new ByteArrayInputStream(bytes.toByteArray());
+        return bytes.toByteArray();
     }
 }
