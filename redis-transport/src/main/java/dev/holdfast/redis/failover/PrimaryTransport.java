@@ -212,11 +212,17 @@ public final class PrimaryTransport implements RedisTransport {
     }
 
     private <T> CompletionStage<T> noPrimary() {
-        return CompletableFuture.failedFuture(
-                closed
-                        ? ServerTransport.closedFailure()
-                        : BackendUnavailableException.transientFailure(
-                                "there is no primary at the moment", lastFailure));
+        return CompletableFuture.failedFuture(unavailable(""));
+    }
+
+    /** Transient even after a refusal, such as a wrong password: the next poll may succeed. */
+    private BackendUnavailableException unavailable(String prefix) {
+        if (closed) return ServerTransport.closedFailure();
+        Throwable cause = lastFailure;
+        String reason = cause instanceof BackendUnavailableException refusal && !refusal.isTransient()
+                ? "cannot reach the primary: " + refusal.getMessage()
+                : "there is no primary at the moment";
+        return BackendUnavailableException.transientFailure(prefix + reason, cause);
     }
 
     private <T> CompletionStage<T> watchFailures(PrimaryConnection server, CompletionStage<T> reply) {
@@ -244,10 +250,7 @@ public final class PrimaryTransport implements RedisTransport {
         Subscription subscription = subscriptions.add(channel, messages, resumed, () -> {
             PrimaryConnection server = serving;
             if (server != null) return server.pubSub();
-            throw closed
-                    ? ServerTransport.closedFailure()
-                    : BackendUnavailableException.transientFailure(
-                            "cannot subscribe: there is no primary at the moment", lastFailure);
+            throw unavailable("cannot subscribe: ");
         });
         return activity.track(channel, resumed, subscription);
     }
@@ -305,6 +308,8 @@ public final class PrimaryTransport implements RedisTransport {
         Futures.ask(resolver::resolve).whenComplete((status, failure) -> {
             // Before the next resolution may start, so that an older status never overwrites a newer one.
             if (failure == null) {
+                // A refusal that has ended must not be named as the cause of the next outage.
+                if (serving != null) lastFailure = null;
                 follow(status);
                 resolver.failoversOf(status.primary()).forEach(succession::ends);
             }

@@ -2,6 +2,7 @@ package dev.holdfast.redis.failover;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.internal.Mutex;
+import dev.holdfast.redis.internal.ErrorReply;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class SentinelPoll {
+
+    private static final String OWN_LOGIN =
+            " (Sentinels have their own credentials, such as sentinelPassword in a URI)";
 
     private final ReentrantLock lock = new Mutex();
     private final CompletableFuture<SentinelView> result = new CompletableFuture<>();
@@ -108,12 +112,22 @@ final class SentinelPoll {
             return BackendUnavailableException.transientFailure(
                     "the only reachable Sentinels know only an old primary", null);
         Throwable cause = failure;
-        String message =
-                "no Sentinel says who the primary is" + (cause == null ? " in time" : ": " + cause.getMessage());
+        String message = cause == null
+                ? "no Sentinel says who the primary is in time"
+                : summary(cause) + ": " + cause.getMessage();
         if (cause == null || failures < sentinels && isTransient(cause)) cause = new TimeoutException();
         return isTransient(cause)
                 ? BackendUnavailableException.transientFailure(message, cause)
                 : BackendUnavailableException.permanentFailure(message, cause);
+    }
+
+    private static String summary(Throwable failure) {
+        for (Throwable each = failure; each != null; each = each.getCause()) {
+            if (!(each instanceof ErrorReply reply)) continue;
+            if (reply.code().equals("WRONGPASS")) return "a Sentinel refused the password" + OWN_LOGIN;
+            if (reply.code().equals("NOAUTH")) return "a Sentinel requires a password" + OWN_LOGIN;
+        }
+        return "no Sentinel says who the primary is";
     }
 
     private static boolean isTransient(Throwable cause) {

@@ -11,6 +11,7 @@ import dev.holdfast.redis.connection.ConnectAttempt;
 import dev.holdfast.redis.failover.PrimaryResolver;
 import dev.holdfast.redis.failover.PrimaryTransport;
 import dev.holdfast.redis.failover.Sentinels;
+import dev.holdfast.redis.internal.ErrorReply;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -82,6 +83,8 @@ final class PrimaryDiscovery {
                 }
             } catch (BackendUnavailableException e) {
                 // The next Sentinel may know.
+                if (ErrorReply.rejectsLogin(e))
+                    LOG.log(System.Logger.Level.WARNING, "A Sentinel refused the password: {0}", e.getMessage());
             }
         }
         return null;

@@ -76,6 +76,7 @@ final class FakeSentinelGroup {
         private long epoch = 1;
         private long since = -Duration.ofHours(1).toMillis();
         String flags = "master";
+        boolean refusesPassword;
         int polls;
         int commands;
 
@@ -90,6 +91,7 @@ final class FakeSentinelGroup {
         }
 
         private List<String> reply(List<String> command) {
+            if (refusesPassword) throw FakeNetwork.error("WRONGPASS invalid username-password pair");
             if (command.get(0).equals("PING")) return List.of("PONG");
             commands++;
             if (!command.get(1).equals("MASTER")) return List.of(primary.address.host(), "" + primary.address.port());

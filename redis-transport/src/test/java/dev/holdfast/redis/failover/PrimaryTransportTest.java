@@ -49,6 +49,24 @@ class PrimaryTransportTest {
         }
     }
 
+    @Test
+    void aRefusedPasswordIsNamedWhileItKeepsTheClientFromThePrimary() {
+        group.sentinels.forEach(sentinel -> sentinel.refusesPassword = true);
+        group.old.isReadOnly = true;
+        var unused = client.grant();
+        group.advance(2000);
+        assertThat(failure(client.grant()))
+                .hasMessageStartingWith("cannot reach the primary: a Sentinel refused the password");
+
+        group.sentinels.forEach(sentinel -> sentinel.refusesPassword = false);
+        group.old.isReadOnly = false;
+        group.advance(2000);
+        client.toNext.roundTrip(Duration.ofMillis(1500));
+        group.promote(0, 1, 2);
+        group.advance(1000);
+        assertThat(failure(client.grant())).hasMessage("there is no primary at the moment");
+    }
+
     /** Only the Sentinel that led the switch-over knows of it, and the old primary goes on taking writes. */
     @ParameterizedTest
     @EnumSource
