@@ -1,4 +1,4 @@
-package dev.holdfast.lock.simulation;
+package dev.holdfast.lock.redis.simulation;
 
 /** What has to occur in the runs of {@link GraceSimulationTest}, for each workload. */
 enum GraceEvent {
@@ -11,6 +11,8 @@ enum GraceEvent {
     LOST_RECLAIM,
     FAILOVER_WITHOUT_RECONNECT,
     FAILOVER_DURING_WAIT,
+    /** The new primary refuses a write. */
+    WRITE_REFUSED,
     LATE_CLIENT,
     PAUSE_BEFORE_RECLAIM,
     WAIT,
@@ -23,8 +25,8 @@ enum GraceEvent {
     LEASE_LOST_IN_RESTART,
     /** Not for permits. */
     REPLACED,
-    /** For locks only: a try with a minimum hold asks during the pause. */
-    PAUSE_SKIPPED,
+    /** Not for permits and leaderships: a try has paused, and its request depends on the name's last grant. */
+    TRY_AFTER_PAUSE,
     /** For read/write locks only. */
     LOST_UPGRADE,
     /** For read/write locks only. */

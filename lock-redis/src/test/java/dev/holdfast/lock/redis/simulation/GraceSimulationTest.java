@@ -1,8 +1,8 @@
-package dev.holdfast.lock.simulation;
+package dev.holdfast.lock.redis.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.holdfast.lock.simulation.GraceSimulation.Workload;
+import dev.holdfast.lock.redis.simulation.GraceSimulation.Workload;
 import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -21,7 +21,8 @@ class GraceSimulationTest {
     void aHolderThatReclaimsInTimeKeepsItsLeaseAndNobodyElseEnters(Workload workload) {
         Set<GraceEvent> missing = EnumSet.allOf(GraceEvent.class);
         if (workload == Workload.PERMITS) missing.remove(GraceEvent.REPLACED);
-        if (workload != Workload.LOCKS) missing.remove(GraceEvent.PAUSE_SKIPPED);
+        if (workload == Workload.PERMITS || workload == Workload.LEADERSHIPS)
+            missing.remove(GraceEvent.TRY_AFTER_PAUSE);
         if (workload != Workload.READ_WRITE_LOCKS)
             missing.removeAll(Set.of(GraceEvent.LOST_UPGRADE, GraceEvent.LOST_DOWNGRADE));
         for (long seed = FIRST; seed < FIRST + SEEDS; seed++)

@@ -1,14 +1,13 @@
-package dev.holdfast.lock.simulation;
+package dev.holdfast.lock.redis.simulation;
 
 import dev.holdfast.lock.Subject;
-import dev.holdfast.lock.internal.KnownServers;
-import dev.holdfast.lock.internal.ReclaimingStore;
+import dev.holdfast.lock.internal.grace.KnownServers;
+import dev.holdfast.lock.internal.grace.ReclaimingStore;
 import dev.holdfast.lock.memory.InMemoryLeaseStore;
-import dev.holdfast.lock.simulation.GraceServerCheck.Treatment;
+import dev.holdfast.lock.redis.RealServerCheck.Treatment;
 import dev.holdfast.lock.spi.GrantListener;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.LeaseInspector;
-import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.spi.Permits;
 import dev.holdfast.lock.spi.Reply;
@@ -21,48 +20,29 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
-/** One client's view of the {@link ForgetfulServer}. Its commands go through a {@link GraceServerCheck}. */
+/** One client's view of the {@link ForgetfulServer}. Its commands go through a {@link GraceTransport}. */
 final class GraceStore implements ReclaimingStore {
 
     private final GraceSimulation run;
     private final GraceClient client;
     private final ForgetfulServer server;
-    private final GraceServerCheck check;
+    private final GraceTransport check;
 
     /** Until when each owner may rely on its lease, by the replies that this client has received. */
-    private final Map<OwnerId, Long> deadlines;
-
-    /** False for the {@link #unchecked} view, which is only used to acquire. */
-    private final boolean isChecked;
+    private final Map<OwnerId, Long> deadlines = new HashMap<>();
 
     private boolean hasRehearsed;
 
     GraceStore(GraceSimulation run, GraceClient client) {
-        this(run, client, new GraceServerCheck(run, client), new HashMap<>(), true);
-    }
-
-    private GraceStore(
-            GraceSimulation run,
-            GraceClient client,
-            GraceServerCheck check,
-            Map<OwnerId, Long> deadlines,
-            boolean isChecked) {
         this.run = run;
         this.client = client;
         this.server = run.server;
-        this.check = check;
-        this.deadlines = deadlines;
-        this.isChecked = isChecked;
+        this.check = new GraceTransport(run, client);
     }
 
     private <T> CompletableFuture<T> granting(String what, Supplier<T> script) {
-        if (isChecked) return check.send(what, Treatment.ACQUISITION, (epoch, grants) -> script.get());
-        return client.link.send("despite the pause " + what, () -> {
-            run.pauseSkipped();
-            return script.get();
-        });
+        return check.send(what, Treatment.ACQUISITION, (epoch, grants) -> script.get());
     }
 
     private <T> CompletableFuture<T> leasing(
@@ -76,23 +56,58 @@ final class GraceStore implements ReclaimingStore {
 
     @Override
     public KnownServers servers() {
-        return check.servers;
+        return check.view.servers();
     }
 
     @Override
-    public boolean probe(Stream<Subject> held) {
-        check.probeShard();
-        return true;
+    public boolean probe(Holdings held) {
+        return check.view.probe(held);
     }
 
     @Override
-    public LeaseStore unchecked() {
-        return new GraceStore(run, client, check, deadlines, false);
+    public int slotOf(String name) {
+        return 0;
+    }
+
+    @Override
+    public List<CompletionStage<NameState>> readAll(List<Subject> subjects, String reader) {
+        return subjects.stream()
+                .<CompletionStage<NameState>>map(
+                        each -> client.link.send("read " + each, () -> read(each.name(), reader)))
+                .toList();
+    }
+
+    /** As name_read.lua. */
+    private NameState read(String name, String reader) {
+        Holder seen = Holder.NONE;
+        for (OwnerId holder : server.holders(name)) {
+            if (!holder.client().equals(reader)) seen = holder.isRetaining() ? Holder.RETAINING : Holder.OTHER;
+            else if (seen == Holder.NONE) seen = Holder.OWN;
+            if (seen == Holder.RETAINING)
+                run.client(holder)
+                        .link
+                        .publish(to -> to.wanted(name, holder, new OwnerId(reader, 0, holder.claim()), false));
+        }
+        return new NameState(seen, server.fence(name), 0, run.time.wallMillis() * 1000);
+    }
+
+    @Override
+    public CompletionStage<Reply> acquireUnlessGrantedAfter(String name, OwnerId owner, Duration lease, long grant) {
+        run.record(GraceEvent.TRY_AFTER_PAUSE);
+        return leasing(
+                List.of(owner),
+                lease,
+                Reply.Granted.class::isInstance,
+                granting(
+                        "acquire after the pause " + name + " " + owner,
+                        () -> server.fence(name) > grant
+                                ? new Reply.Busy(server.fence(name), Duration.ZERO)
+                                : server.acquire(name, owner, lease, false)));
     }
 
     @Override
     public void survey() {
-        check.probeAll();
+        check.view.survey();
     }
 
     @Override
@@ -108,7 +123,7 @@ final class GraceStore implements ReclaimingStore {
                 List.of(request.owner()),
                 request.lease(),
                 outcome -> outcome != Outcome.LOST,
-                check.sendOnce(request.toString(), (epoch, grants) -> {
+                check.send(request.toString(), Treatment.RECLAIM, (epoch, grants) -> {
                             Outcome outcome = server.reclaim(request, epoch);
                             if (outcome != Outcome.LOST) return outcome;
                             run.record(GraceEvent.RECLAIM_REFUSED);
@@ -128,7 +143,7 @@ final class GraceStore implements ReclaimingStore {
         if (hasRehearsed) run.fail(client + " rehearses a second reclaim");
         hasRehearsed = true;
         run.record(GraceEvent.REHEARSAL);
-        return check.sendOnce(request.toString(), (epoch, grants) -> server.reclaim(request, epoch));
+        return check.send(request.toString(), Treatment.RECLAIM, (epoch, grants) -> server.reclaim(request, epoch));
     }
 
     @Override
@@ -206,12 +221,13 @@ final class GraceStore implements ReclaimingStore {
 
     @Override
     public CompletionStage<Boolean> leaveAfter(String name, OwnerId owner, Duration delay) {
-        return check.observe(client.link.send("leave later " + owner, () -> server.leaveAfter(name, owner, delay)));
+        return check.send(
+                "leave later " + owner, Treatment.EXEMPT, (epoch, grants) -> server.leaveAfter(name, owner, delay));
     }
 
     @Override
     public CompletionStage<Boolean> raise(String name, OwnerId owner, long grant) {
-        return check.observe(client.link.send("raise " + owner, () -> server.raise(name, owner, grant)));
+        return check.send("raise " + owner, Treatment.EXEMPT, (epoch, grants) -> server.raise(name, owner, grant));
     }
 
     @Override

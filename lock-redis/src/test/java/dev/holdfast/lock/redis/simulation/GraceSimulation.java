@@ -1,7 +1,7 @@
-package dev.holdfast.lock.simulation;
+package dev.holdfast.lock.redis.simulation;
 
-import dev.holdfast.lock.internal.GracePolicy;
-import dev.holdfast.lock.internal.KnownServers.History;
+import dev.holdfast.lock.internal.grace.GracePolicy;
+import dev.holdfast.lock.internal.grace.KnownServers.History;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.lock.testing.VirtualTime;
 import java.time.Duration;
@@ -72,7 +72,7 @@ final class GraceSimulation {
             if (steps > MAX_STEPS) fail("the clients never come to rest");
         }
         for (GraceClient client : clients.values()) if (!client.isIdle()) fail(client + " hangs");
-        if (violation != null) throw new Simulation.Violation(violation);
+        if (violation != null) throw new AssertionError(violation);
         return events;
     }
 
@@ -97,6 +97,12 @@ final class GraceSimulation {
         if (isDefaultRestart) checker.restarted();
         if (isDefaultRestart || (policy.isDefault() && isHidden)) suspendPromise();
 
+        if (!isSecond && !isUnprotected && random.nextInt(5) == 0) {
+            // Longer than the period, and short enough for a lease that was renewed on time.
+            server.refuseWritesFor(random.nextInt(4000));
+            after(10_000 + random.nextInt(12_000), () -> failOver(false));
+            return;
+        }
         if (!isSecond && random.nextInt(4) == 0) {
             after(random.nextInt(3000), () -> {
                 // It could erase the evidence against a holder that was overtaken.
@@ -109,13 +115,6 @@ final class GraceSimulation {
         boolean hasLateClient = random.nextInt(3) == 0;
         if (hasLateClient) delay(clients.get("c1"));
         after((hasLateClient ? 15_000 : 4000) + random.nextInt(12_000), () -> failOver(false));
-    }
-
-    /** A try with a minimum hold has asked during the pause, and may overtake a holder that has not reclaimed yet. */
-    void pauseSkipped() {
-        record(GraceEvent.PAUSE_SKIPPED);
-        if (!policy.isDefault()) fail("a request has skipped the wait of an explicit period");
-        suspendPromise();
     }
 
     /** For a case that the default policy does not cover. Each holder still has to notice its loss in time. */

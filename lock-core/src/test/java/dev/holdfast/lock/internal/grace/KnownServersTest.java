@@ -1,10 +1,10 @@
-package dev.holdfast.lock.internal;
+package dev.holdfast.lock.internal.grace;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.holdfast.lock.internal.KnownServers.History;
-import dev.holdfast.lock.internal.KnownServers.Identity;
-import dev.holdfast.lock.internal.KnownServers.Server;
+import dev.holdfast.lock.internal.grace.KnownServers.History;
+import dev.holdfast.lock.internal.grace.KnownServers.Identity;
+import dev.holdfast.lock.internal.grace.KnownServers.Server;
 import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.lock.testing.VirtualTime;
 import java.time.Duration;
@@ -245,6 +245,34 @@ class KnownServersTest {
         time.advance(Duration.ofMillis(1));
         servers.beginProbes().run();
         assertThat(servers.isInDoubt()).isFalse();
+    }
+
+    @Test
+    void aServerThatHasAcceptedNoWriteOutlastsTheDoubtAndItsPauseRaisesAnother() {
+        useDefault();
+        find("a", History.NONE, LONG_AGO);
+        Identity promoted = new Identity("b", "b", "", History.REPLICA, LONG_AGO, true);
+        servers.found(promoted, Shard.NONE, false, servers.snapshot());
+        time.advance(LONG_AGO);
+        servers.beginProbes().run();
+        assertThat(servers.isInDoubt()).isFalse();
+        assertThat(servers.unservedSlots().cardinality()).isEqualTo(16_384);
+
+        servers.found(promoted, Shard.NONE, true, servers.snapshot());
+        servers.beginProbes().run();
+        assertThat(servers.unservedSlots().isEmpty()).isTrue();
+        assertThat(servers.isInDoubt()).isTrue();
+        assertThat(waitAt("b")).isEqualTo(PAUSE);
+    }
+
+    @Test
+    void byDefaultARestartedServerThatRefusesWritesStartsNoPauseLater() {
+        useDefault();
+        find("a", History.NONE, LONG_AGO);
+        servers.found(identity("b"), Shard.NONE, false, servers.snapshot());
+        assertThat(servers.unservedSlots().isEmpty()).isTrue();
+        find("b");
+        assertThat(waitAt("b")).isZero();
     }
 
     @Test
