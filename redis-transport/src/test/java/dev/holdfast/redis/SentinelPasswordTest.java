@@ -27,6 +27,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.params.ClientKillParams;
 
 /** A real Sentinel's password is changed, and the clients keep the old one. */
 @Tag("long")
@@ -40,14 +42,20 @@ class SentinelPasswordTest {
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
     private RedisServer primary;
     private RedisServer sentinel;
+    private Jedis operator;
 
     @BeforeEach
     void start() {
         primary = RedisServer.start();
         started.push(primary);
+        primary.command("ACL", "SETUSER", "app", "on", ">data", "~*", "&*", "+@all");
         sentinel = SentinelServers.watch(primary);
         started.push(sentinel);
-        sentinel.command("ACL", "SETUSER", "app", "on", ">" + PASSWORD, "&*", "+@all");
+        operator = new Jedis(sentinel.host(), sentinel.port(), 60_000);
+        started.push(operator);
+        operator.aclSetUser("app", "on", ">" + PASSWORD, "&*", "+@all");
+        // Redisson logs in only if it has to. This connection stays authenticated.
+        operator.aclSetUser("default", ">operator");
     }
 
     @AfterEach
@@ -63,8 +71,8 @@ class SentinelPasswordTest {
         started.push(transport);
         assertThat(write(transport)).isNull();
 
-        sentinel.command("ACL", "SETUSER", "app", "resetpass", ">another");
-        sentinel.command("CLIENT", "KILL", "USER", "app");
+        operator.aclSetUser("app", "resetpass", ">another");
+        operator.clientKill(ClientKillParams.clientKillParams().user("app"));
         assertThatAConnectNamesTheRefusal(library, client);
         RedisServer successor = RedisServer.start();
         started.push(successor);
@@ -84,7 +92,7 @@ class SentinelPasswordTest {
             assertThat(each.toString()).doesNotContain(PASSWORD);
 
         primary.command("REPLICAOF", "NO", "ONE");
-        sentinel.command("ACL", "SETUSER", "app", ">" + PASSWORD);
+        operator.aclSetUser("app", ">" + PASSWORD);
         eventually(() -> write(transport) == null);
     }
 
@@ -109,6 +117,7 @@ class SentinelPasswordTest {
         return outcome(transport.eval(WRITE, List.of("count"), List.of()));
     }
 
+    @SuppressWarnings("deprecation") // Redisson 3 has the login only for each kind of server
     private Supplier<RedisTransport> client(ClientLibrary library) {
         String uri = SentinelServers.uriOf(List.of(sentinel.uri()))
                 .replace("#", "?sentinelUser=app&sentinelPassword=" + PASSWORD + "#");
@@ -118,7 +127,10 @@ class SentinelPasswordTest {
         config.useSentinelServers()
                 .setCheckSentinelsList(false)
                 .setSentinelUsername("app")
-                .setSentinelPassword(PASSWORD);
+                .setSentinelPassword(PASSWORD)
+                // Without this password, Redisson sends none to the Sentinels either.
+                .setPassword("data")
+                .setUsername("app");
         RedissonClient redisson = Redisson.create(config);
         started.push(() -> ClientLibrary.end(redisson));
         return () -> RedissonTransport.of(redisson);

@@ -2,6 +2,7 @@ package dev.holdfast.redis.redisson;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.internal.AsyncLog;
+import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.ServerErrors;
@@ -61,7 +62,11 @@ final class PrimaryDiscovery {
         public CompletionStage<CommandConnection> get() {
             RedissonConnection connection =
                     new RedissonConnection(primary.sentinel(address), commandTimeout, ServerErrors::classify);
-            return connection.open().thenApply(open -> connection);
+            return connection.open().handle((open, failure) -> {
+                if (failure == null) return connection;
+                throw ConnectAttempt.now(address.toString(), commandTimeout, ServerErrorText::of)
+                        .toException(Futures.cause(failure), "cannot connect to " + address);
+            });
         }
     }
 
