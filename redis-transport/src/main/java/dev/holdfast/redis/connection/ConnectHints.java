@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 final class ConnectHints {
 
     static final String USE_SENTINEL =
-            "use redis-sentinel://HOST:PORT#PRIMARY_NAME, or your client's Sentinel configuration";
+            "use redis-sentinel://HOST:PORT#PRIMARY_NAME (rediss-sentinel:// with TLS), or your client's Sentinel configuration";
 
     static final String ALIGN_NETTY = "; the class path probably mixes Netty 4.1 and 4.2. To stay on Netty 4.1, add"
             + " the dependency io.lettuce:lettuce-core:6.8.2.RELEASE; otherwise import io.netty:netty-bom 4.2";
