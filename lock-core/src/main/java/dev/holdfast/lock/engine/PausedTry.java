@@ -10,6 +10,7 @@ import dev.holdfast.lock.spi.Reply;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -75,13 +76,30 @@ final class PausedTry {
         }
     }
 
-    boolean hasBegun() {
-        return current != null;
+    boolean isWatching(Subject subject) {
+        return watches.containsKey(subject);
+    }
+
+    /**
+     * Reads names that the call acquires next in one batch, and stops watching them. That is not atomic with the acquisition, but the
+     * call has acquired its first name atomically, which decides between two nodes that run the same job.
+     *
+     * @return completes with whether the call may go on
+     */
+    CompletableFuture<Boolean> readForTheLastTime(List<Subject> batch) {
+        List<NameWatcher.Watch> watched = batch.stream()
+                .<NameWatcher.Watch>map(watches::get)
+                .filter(Objects::nonNull)
+                .toList();
+        return watcher.read(watched).thenApply(done -> {
+            batch.forEach(watches::remove);
+            return !isRefused;
+        });
     }
 
     /** The call has submitted the request for its next name. */
     void continueWith(AcquireRequest request) {
-        if (!hasBegun()) return;
+        if (current == null) return;
         follow(request);
         if (isRefused) request.refuse();
     }

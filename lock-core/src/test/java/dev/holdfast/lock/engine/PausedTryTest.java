@@ -334,6 +334,19 @@ class PausedTryTest {
     }
 
     @Test
+    void aLargeMultiLockIsAcquiredInBatchesAfterThePause() {
+        paused.store.promote();
+        List<String> names =
+                IntStream.range(1000, 3000).mapToObj(Integer::toString).toList();
+        paused.run(paused.locks.all(names).tryAcquireAsync(), 1);
+        until(10_000);
+        assertThat(runs).containsExactly(paused);
+        assertThat(paused.store.requests)
+                .as("only the first hundred one by one")
+                .isLessThan(150);
+    }
+
+    @Test
     void manyNamesAreReadInBatchesOneAtATime() {
         paused.store.promote();
         for (int i = 0; i < 1000; i++) paused.run(paused.locks.lock("name" + i).tryAcquireAsync(), 1);
