@@ -2,6 +2,7 @@ package dev.holdfast.redis.redisson;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.internal.AsyncLog;
+import dev.holdfast.lock.internal.Futures;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.ServerErrors;
@@ -11,6 +12,7 @@ import dev.holdfast.redis.connection.ConnectAttempt;
 import dev.holdfast.redis.failover.PrimaryResolver;
 import dev.holdfast.redis.failover.PrimaryTransport;
 import dev.holdfast.redis.failover.Sentinels;
+import dev.holdfast.redis.internal.ErrorReply;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -60,7 +62,11 @@ final class PrimaryDiscovery {
         public CompletionStage<CommandConnection> get() {
             RedissonConnection connection =
                     new RedissonConnection(primary.sentinel(address), commandTimeout, ServerErrors::classify);
-            return connection.open().thenApply(open -> connection);
+            return connection.open().handle((open, failure) -> {
+                if (failure == null) return connection;
+                throw ConnectAttempt.now(address.toString(), commandTimeout, ServerErrorText::of)
+                        .toException(Futures.cause(failure), "cannot connect to " + address);
+            });
         }
     }
 
@@ -82,6 +88,8 @@ final class PrimaryDiscovery {
                 }
             } catch (BackendUnavailableException e) {
                 // The next Sentinel may know.
+                if (ErrorReply.rejectsLogin(e))
+                    LOG.log(System.Logger.Level.WARNING, "A Sentinel refused the password: {0}", e.getMessage());
             }
         }
         return null;
