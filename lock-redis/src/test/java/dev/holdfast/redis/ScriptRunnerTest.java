@@ -123,6 +123,35 @@ class ScriptRunnerTest {
         assertThat(transport.resets).isZero();
     }
 
+    @Test
+    void requestsThatMissAScriptTogetherSendItsTextOnce() {
+        transport.answer = args -> List.of("1", args.get(args.size() - 1));
+        transport.textArrives = new CompletableFuture<>();
+        transport.missing = 1;
+        CompletionStage<List<String>> first = runner.run(script, List.of("key"), List.of("a"));
+        transport.missing = 1;
+        assertThat(run("b")).containsExactly("1");
+        // On a cluster the text may have gone to another node.
+        transport.missing = 2;
+        CompletionStage<List<String>> elsewhere = runner.run(script, List.of("key"), List.of("c"));
+        transport.textArrives.complete(true);
+        assertThat(List.of(first, elsewhere))
+                .allSatisfy(each -> assertThat(each).isCompleted());
+        transport.missing = 1;
+        run("d");
+        assertThat(transport.sent.stream().map(line -> line.substring(0, line.indexOf(" #"))))
+                .containsExactly(
+                        "evalsha a",
+                        "eval a",
+                        "evalsha b",
+                        "evalsha b",
+                        "evalsha c",
+                        "evalsha c",
+                        "eval c",
+                        "evalsha d",
+                        "eval d");
+    }
+
     private List<String> run(String argument) {
         return runner.run(script, List.of("key"), List.of(argument))
                 .toCompletableFuture()
@@ -134,6 +163,7 @@ class ScriptRunnerTest {
         private final List<String> sent = new ArrayList<>();
         private final List<String> texts = new ArrayList<>();
         private Function<List<String>, List<String>> answer = args -> List.of();
+        private CompletableFuture<Boolean> textArrives = CompletableFuture.completedFuture(true);
         private int missing;
         private int resets;
         private boolean resetFails;
@@ -146,7 +176,7 @@ class ScriptRunnerTest {
 
         @Override
         public CompletionStage<List<String>> eval(Script script, List<String> keys, List<String> args) {
-            return reply("eval", args);
+            return reply("eval", args).thenCombine(textArrives, (reply, arrived) -> reply);
         }
 
         private CompletionStage<List<String>> reply(String operation, List<String> args) {
