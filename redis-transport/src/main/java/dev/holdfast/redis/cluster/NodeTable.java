@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeTable {
 
     /** How many nodes are asked for the topology at a time: enough that one of them is likely to be up to date. */
-    private static final int MAX_QUERIED = 3;
+    static final int MAX_QUERIED = 3;
 
     /** A node without slots is closed after this long without use. */
     private static final long MAX_IDLE = Duration.ofSeconds(10).toNanos();
