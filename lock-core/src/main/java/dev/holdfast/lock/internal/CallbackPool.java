@@ -96,6 +96,8 @@ public final class CallbackPool implements Executor {
             byDue.add(task);
             if (task.caller != null) byCaller.merge(task.caller, 1, Integer::sum);
             byAge.add(task);
+            // A worker may have taken it meanwhile, and it would keep counting towards its caller.
+            if (!byDue.contains(task)) remove(task);
             starter.execute(this::startThreads);
         } catch (RuntimeException | Error e) {
             if (claim(task)) throw e;
@@ -184,8 +186,8 @@ public final class CallbackPool implements Executor {
     }
 
     private void remove(Task task) {
-        boolean wasQueued = byAge.remove(task);
         byDue.remove(task);
+        boolean wasQueued = byAge.remove(task);
         if (wasQueued && task.caller != null)
             byCaller.computeIfPresent(task.caller, (caller, count) -> count == 1 ? null : count - 1);
     }
