@@ -173,6 +173,21 @@ class LongTimeoutTest {
         assertThat(call).isCompletedExceptionally();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLoneWriteIsProbedAfterTwoTimeoutsAndAStalledConnectionIsKept(boolean write) {
+        PendingCommands.Command lone = connection.pending.begin(LARGE, null, false, write, failure -> {});
+        lone.markSent();
+        time.advance(Duration.ofSeconds(59));
+        assertThat(probes).isEmpty();
+        time.advance(Duration.ofSeconds(2));
+        assertThat(probes).hasSize(write ? 1 : 0);
+        lone.received(List.of("1"), null);
+        passWithAnsweredProbes(2);
+        assertThat(connection.dropped).isFalse();
+        assertThat(connection.isUp()).isTrue();
+    }
+
     private void passWithAnsweredProbes(int seconds) {
         for (int i = 0; i < seconds * 10; i++) {
             time.advance(Duration.ofMillis(100));
