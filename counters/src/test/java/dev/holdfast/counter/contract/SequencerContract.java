@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -343,17 +344,22 @@ public abstract class SequencerContract extends NounContract {
 
     @Test
     void whileAnEventIsHandledItsStreamDoesNotExpire() {
-        CountDownLatch hold = new CountDownLatch(1);
+        Semaphore finish = new Semaphore(0);
         Sequencer<String> brief = sequencer(OPTIONS.withExpiry(Duration.ofSeconds(1)), event -> {
             handed.add(event);
-            hold.await();
+            finish.acquire();
         });
         CompletionStage<Offered> first = brief.offerAsync(1, "x");
         await(() -> handed.size() == 1);
+        // Keeps the stream busy after the first event, or it could expire before the assertion.
+        CompletionStage<Offered> second = brief.offerAsync(2, "y");
         pass(Duration.ofMillis(1_500));
-        hold.countDown();
-        assertThat(join(first)).isEqualTo(Offered.HANDED_ON);
+        finish.release();
+        await(() -> handed.size() == 2);
         assertThat(brief.expected()).isEqualTo(2);
+        finish.release();
+        assertThat(join(first)).isEqualTo(Offered.HANDED_ON);
+        assertThat(join(second)).isIn(Offered.BUFFERED, Offered.HANDED_ON);
     }
 
     // Tests of the store interface.
