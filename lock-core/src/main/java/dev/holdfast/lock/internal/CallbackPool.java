@@ -43,6 +43,10 @@ public final class CallbackPool implements Executor {
     private final NavigableSet<Task> byAge = new ConcurrentSkipListSet<>(Comparator.comparingLong(Task::number));
     private final NavigableSet<Task> byDue =
             new ConcurrentSkipListSet<>((a, b) -> Long.signum(a.due != b.due ? a.due - b.due : a.number - b.number));
+
+    /** The tasks that are no part of a batch. They follow the overdue ones: many callers can queue thousands of them. */
+    private final NavigableSet<Task> singles = new ConcurrentSkipListSet<>(Comparator.comparingLong(Task::number));
+
     private final AtomicLong numbers = new AtomicLong();
     private final AtomicLong turns = new AtomicLong();
     private final ReentrantLock enqueueing = new Mutex();
@@ -88,13 +92,13 @@ public final class CallbackPool implements Executor {
      * @param maxPacing after how many nanoseconds the task of a batch is exempt from pacing
      */
     public void enqueue(Runnable body, long caller, long maxPacing) {
-        long due = time.nanos() + (byCaller.getOrDefault(caller, 0) < UNPACED_TASKS ? 0 : maxPacing);
+        long due = time.nanos() + maxPacing;
         Task task = new Task(body, maxPacing == 0 ? null : caller, numbers.incrementAndGet(), due, new AtomicBoolean());
         // Otherwise a concurrent call could rely on a starter that then fails to start.
         enqueueing.lock();
         try {
             byDue.add(task);
-            if (task.caller != null) byCaller.merge(task.caller, 1, Integer::sum);
+            if (task.caller != null && byCaller.merge(task.caller, 1, Integer::sum) <= UNPACED_TASKS) singles.add(task);
             byAge.add(task);
             // A worker may have taken it meanwhile, and it would keep counting towards its caller.
             if (!byDue.contains(task)) remove(task);
@@ -122,9 +126,9 @@ public final class CallbackPool implements Executor {
     private void startOne() {
         // A stall comes first, or a burst of overdue tasks would stop all others.
         boolean stalled = time.nanos() - lastTurn >= PACE;
-        Task overdue = stalled ? null : overdue();
-        if (overdue != null) {
-            start(overdue);
+        Task unpaced = stalled ? null : unpaced();
+        if (unpaced != null) {
+            start(unpaced);
         } else if (stalled || threads.getPoolSize() < UNPACED_THREADS) {
             start(inTurn());
             // Half the pace until a worker becomes free: all may be waiting for replies that more threads would only
@@ -149,7 +153,7 @@ public final class CallbackPool implements Executor {
     private void backOff() {
         long before = turns.get();
         park.accept(BACKOFF);
-        Task task = overdue();
+        Task task = unpaced();
         if (task == null) task = first(byAge.descendingSet());
         if (task != null && turns.get() == before && claim(task)) CallbackExecutors.run(threads, task.body);
     }
@@ -159,15 +163,15 @@ public final class CallbackPool implements Executor {
     }
 
     private @Nullable Task next() {
-        Task overdue = overdue();
-        if (overdue != null || byAge.isEmpty()) return overdue;
+        Task unpaced = unpaced();
+        if (unpaced != null || byAge.isEmpty()) return unpaced;
         lastTurn = time.nanos();
         return inTurn();
     }
 
-    private @Nullable Task overdue() {
+    private @Nullable Task unpaced() {
         Task task = first(byDue);
-        return task != null && time.nanos() - task.due >= 0 ? task : null;
+        return task != null && time.nanos() - task.due >= 0 ? task : first(singles);
     }
 
     private @Nullable Task inTurn() {
@@ -187,6 +191,7 @@ public final class CallbackPool implements Executor {
 
     private void remove(Task task) {
         byDue.remove(task);
+        singles.remove(task);
         boolean wasQueued = byAge.remove(task);
         if (wasQueued && task.caller != null)
             byCaller.computeIfPresent(task.caller, (caller, count) -> count == 1 ? null : count - 1);

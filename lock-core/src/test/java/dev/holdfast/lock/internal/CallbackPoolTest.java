@@ -134,6 +134,15 @@ class CallbackPoolTest {
     }
 
     @Test
+    void aReleaseDoesNotWaitBehindTheSingleCallsOfManyCallers() {
+        threads.size = 1_000;
+        for (int caller = 0; caller < 500; caller++) pool.enqueue(blocking(() -> ran.add(1)), caller, NO_LIMIT);
+        pool.enqueue(() -> ran.add(0), BATCH, 0);
+        runStarter();
+        assertThat(ran).hasSize(501).startsWith(0);
+    }
+
+    @Test
     void onlyTheStarterStartsThreadsAndPacesThoseOfALargePool() {
         List<Long> starts = new ArrayList<>();
         for (int i = 0; i < 300; i++) pool.enqueue(blocking(() -> starts.add(millis())), BATCH, NO_LIMIT);
@@ -174,7 +183,6 @@ class CallbackPoolTest {
     @Test
     void aBurstOfOverdueTasksDoesNotStopTheOthers() {
         threads.size = 1_000;
-        beginBatch();
         pool.enqueue(blocking(() -> ran.add(0)), BATCH, NO_LIMIT);
         for (int i = 0; i < 100; i++) pool.enqueue(blocking(() -> threadStartTakesHalfAMillisecond(1)), BATCH, 0);
         runStarter();
