@@ -121,6 +121,11 @@ final class NodeTable {
                 .toList();
     }
 
+    /** All nodes of the last topology. A seed that is not among them may belong to another cluster by now. */
+    Stream<Node> members() {
+        return members.stream().map(this::nodeAt);
+    }
+
     /** Applies a new topology, connects to its primaries and closes nodes that are no longer used. */
     void apply(Topology topology) {
         if (closed) return;

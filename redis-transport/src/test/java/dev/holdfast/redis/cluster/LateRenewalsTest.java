@@ -61,6 +61,21 @@ class LateRenewalsTest {
     }
 
     @Test
+    void aSeedThatHasLeftTheClusterIsNotQueriedBecauseThePrimaryIsSlow() {
+        FakeNode only = cluster.nodes.get(1);
+        for (int shard = 0; shard < 4; shard++) cluster.move(shard, only, cluster.nodes);
+        cluster.run(0);
+        cluster.advance(2100);
+        only.link.roundTrip(Duration.ofMillis(700));
+        int atSeed = first.topologyQueries;
+        int atPrimary = only.topologyQueries;
+        cluster.renew(0);
+        cluster.advance(1500);
+        assertThat(first.topologyQueries).isEqualTo(atSeed);
+        assertThat(only.topologyQueries).isGreaterThan(atPrimary);
+    }
+
+    @Test
     void aSlowShardCausesOneQueryASecondHoweverManyRenewalsAreLate() {
         first.link.roundTrip(Duration.ofMillis(700));
         int before = queries();
