@@ -22,7 +22,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.context.properties.bind.BindContext;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** What {@code holdfast.grace-period} passes to the client, and when the adapters warn that it does not cover them. */
@@ -90,6 +95,19 @@ final class GracePeriodPropertyTest {
             assertThat(properties.tokenMemory()).isEqualTo(Duration.ofDays(2));
             assertThat(properties.failFast()).isTrue();
         });
+    }
+
+    @Test
+    void theApplicationsOwnBindHandlerStillSeesWhatIsCreated() {
+        BindHandler own = new BindHandler() {
+            @Override
+            public Object onCreate(
+                    ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
+                return "replaced";
+            }
+        };
+        assertThat(new Binder().bindOrCreate("shop", Bindable.of(Object.class), new EmptyProperties().apply(own)))
+                .isEqualTo("replaced");
     }
 
     @ParameterizedTest
