@@ -81,8 +81,9 @@
     <forkCount>2</forkCount>
     <holdfast.forks>${forkCount}</holdfast.forks>
     <!-- Processes that live for seconds spend more on the last compiler and on threads of a collector than they gain.
-         Asynchronous stages use the common pool only where it has two threads at the least. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.util.concurrent.ForkJoinPool.common.parallelism=3</argLine>
+         Asynchronous stages use the common pool only where it has two threads at the least. Without MetaspaceSize, class loading
+         causes full GCs, which under load outlast much of a contract's lease. -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -Djava.util.concurrent.ForkJoinPool.common.parallelism=3</argLine>
     <!-- The plain build reports each module's totals and failures. The test profiles also report each class. -->
     <holdfast.totals.only>true</holdfast.totals.only>
     <!-- Tests with these tags have profiles. -->

@@ -5,12 +5,16 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.CacheMode;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.holdfast.lock.architecture.OneWayToBlock;
 import dev.holdfast.lock.architecture.OneWayToLog;
 
 @ArchTag("long")
-@AnalyzeClasses(packages = "dev.holdfast", importOptions = ArchitectureTest.ThisModule.class)
+@AnalyzeClasses(
+        cacheMode = CacheMode.PER_CLASS,
+        packages = "dev.holdfast",
+        importOptions = ArchitectureTest.ThisModule.class)
 class ArchitectureTest {
 
     /** The other modules check themselves. */

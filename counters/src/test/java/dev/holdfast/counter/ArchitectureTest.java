@@ -12,6 +12,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.CacheMode;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 import dev.holdfast.lock.architecture.OneWayToBlock;
@@ -23,6 +24,7 @@ import dev.holdfast.lock.spi.TimeSource;
 /** Dependency rules of this module, and calls that are forbidden in it. */
 @ArchTag("long")
 @AnalyzeClasses(
+        cacheMode = CacheMode.PER_CLASS,
         packages = {"dev.holdfast.counter", "dev.holdfast.saga"},
         importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {

@@ -8,12 +8,16 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.CacheMode;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 import dev.holdfast.examples.demo.metrics.Telemetry;
 
 @ArchTag("long")
-@AnalyzeClasses(packages = "dev.holdfast.examples", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(
+        cacheMode = CacheMode.PER_CLASS,
+        packages = "dev.holdfast.examples",
+        importOptions = ImportOption.DoNotIncludeTests.class)
 final class ExamplesArchitectureTest {
 
     @ArchTest

@@ -11,6 +11,7 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.CacheMode;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.holdfast.lock.architecture.OneWayToBlock;
 import dev.holdfast.lock.architecture.OneWayToLog;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @ArchTag("long")
 @AnalyzeClasses(
+        cacheMode = CacheMode.PER_CLASS,
         packages = {"dev.holdfast.redis", "dev.holdfast.lock.redis"},
         importOptions = {ImportOption.DoNotIncludeTests.class, RedisArchitectureTest.NoTestJars.class})
 class RedisArchitectureTest {

@@ -13,6 +13,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.CacheMode;
 import com.tngtech.archunit.lang.ArchRule;
 import dev.holdfast.lock.internal.Randomness;
 import java.io.IOException;
@@ -32,7 +33,10 @@ import org.junit.jupiter.api.Test;
 
 /** What keeps the engine simulable and the public surface small. */
 @ArchTag("long")
-@AnalyzeClasses(packages = LockCoreArchitectureTest.ROOT, importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(
+        cacheMode = CacheMode.PER_CLASS,
+        packages = LockCoreArchitectureTest.ROOT,
+        importOptions = ImportOption.DoNotIncludeTests.class)
 @Tag("long")
 class LockCoreArchitectureTest {
 

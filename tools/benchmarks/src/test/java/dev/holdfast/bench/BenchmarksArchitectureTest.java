@@ -9,11 +9,13 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.CacheMode;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 
 @ArchTag("long")
 @AnalyzeClasses(
+        cacheMode = CacheMode.PER_CLASS,
         packages = "dev.holdfast.bench",
         importOptions = {ImportOption.DoNotIncludeTests.class, BenchmarksArchitectureTest.NotGenerated.class})
 final class BenchmarksArchitectureTest {

@@ -8,11 +8,15 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.CacheMode;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 
 @ArchTag("long")
-@AnalyzeClasses(packages = "dev.holdfast.examples.check", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(
+        cacheMode = CacheMode.PER_CLASS,
+        packages = "dev.holdfast.examples.check",
+        importOptions = ImportOption.DoNotIncludeTests.class)
 final class CheckArchitectureTest {
 
     @ArchTest
