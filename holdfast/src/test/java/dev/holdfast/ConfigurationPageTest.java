@@ -50,10 +50,12 @@ class ConfigurationPageTest {
     private static final Pattern TYPE = Pattern.compile("(?:class|record) ([\\w.$]+)");
 
     private static final Pattern METHOD = Pattern.compile("^    public (\\S+) (\\w+)\\(");
-    private static final Pattern ROW = Pattern.compile("^\\| `(\\w+)` \\| ([^|]*) \\|");
+    private static final Pattern ROW = Pattern.compile("^\\| `([a-z]\\w*)` \\| ([^|]*) \\|");
 
-    /** A type has a section, or its rows follow its name in a table. */
-    private static final Pattern HEADING = Pattern.compile("^(?:### |\\| \\*\\*)`([\\w.]+)`");
+    /** A type has a section with a row for each option, or one row that lists them. */
+    private static final Pattern HEADING = Pattern.compile("^(?:### |\\| \\[?)`([A-Z][\\w.]+)`");
+
+    private static final Pattern LISTED = Pattern.compile("`(\\w+)` \\(([^()]*)\\)");
 
     /** Options that have their rows with another type. */
     private static final Pattern AS_IN = Pattern.compile("As in \\[?`([\\w.]+)`[^:]*: (`[^.]*`)\\.");
@@ -155,6 +157,9 @@ class ConfigurationPageTest {
             else if (line.startsWith("#")) rows = new LinkedHashMap<>();
             Matcher row = ROW.matcher(line);
             if (row.find()) rows.put(row.group(1), row.group(2));
+            Matcher listed = LISTED.matcher(line);
+            while (HEADING.matcher(line).find() && listed.find())
+                rows.put(listed.group(1), listed.group(2));
             Matcher same = AS_IN.matcher(line);
             if (!same.find()) continue;
             for (String option : same.group(2).replaceAll("[ `]", "").split(","))

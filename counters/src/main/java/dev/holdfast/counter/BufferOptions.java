@@ -44,6 +44,8 @@ public record BufferOptions(Duration interval, long threshold, CounterOptions co
     }
 
     /**
+     * The flush interval. A shorter one loses less in a crash; a longer one sends fewer commands.
+     *
      * @param interval from {@link #MIN_INTERVAL} to {@link #MAX_INTERVAL}
      * @return a copy with this setting
      */

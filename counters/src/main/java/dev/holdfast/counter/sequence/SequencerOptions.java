@@ -44,7 +44,7 @@ public final class SequencerOptions {
     }
 
     /**
-     * The number a stream begins with.
+     * The number a stream begins with. Must be the same in all clients of a stream.
      *
      * @param first from 0 to {@link Sequencer#MAX_SEQUENCE}
      * @return a copy with this setting

@@ -313,7 +313,7 @@ public final class SerialExecutor implements AutoCloseable {
         /**
          * Sets the limits of a turn: how many tasks of a key run in a row, and within which time they may begin, before
          * other JVMs get the key. The limit that is reached first counts. Default: 64 tasks and 1 s. A turn runs at
-         * least one task.
+         * least one task. Longer turns save round trips; shorter ones make other JVMs wait less.
          *
          * @param tasks from 1 to 1 000 000
          * @param time longer than zero, at most 365 days
