@@ -158,8 +158,7 @@ class ConfigurationPageTest {
             Matcher row = ROW.matcher(line);
             if (row.find()) rows.put(row.group(1), row.group(2));
             Matcher listed = LISTED.matcher(line);
-            while (HEADING.matcher(line).find() && listed.find())
-                rows.put(listed.group(1), listed.group(2));
+            while (HEADING.matcher(line).find() && listed.find()) rows.put(listed.group(1), listed.group(2));
             Matcher same = AS_IN.matcher(line);
             if (!same.find()) continue;
             for (String option : same.group(2).replaceAll("[ `]", "").split(","))

@@ -189,7 +189,7 @@ public abstract class DeadlockContract extends Contract {
     @DisplayName("a semaphore's waiter is stuck when too few of its permits can be released")
     void permitsThatCannotComeBackInSufficientNumberAreFound() {
         Peer free = peer();
-        kept.add(await(free.semaphore(c, 3, renewed()).acquireAsync(1)));
+        kept.add(await(free.semaphore(c, 3, lasting()).acquireAsync(1)));
         CountDownLatch all = new CountDownLatch(2);
         Call<?> first = thread(all, lock(peer(), a), permits(peer(), 2, 3));
         Call<?> second = thread(all, permits(peer(), 2, 3), lock(peer(), a));
@@ -214,7 +214,7 @@ public abstract class DeadlockContract extends Contract {
         CountDownLatch all = new CountDownLatch(1);
         Call<?> reader = thread(all, read(), () -> {
             written.await();
-            return again.readWriteLock(c, renewed()).readLock().acquire();
+            return again.readWriteLock(c, lasting()).readLock().acquire();
         });
         fixture.eventually("it reads", () -> all.getCount() == 0);
         Call<?> writer = call(write());
@@ -238,7 +238,7 @@ public abstract class DeadlockContract extends Contract {
     @Test
     void aChainIsNoDeadlock() throws Exception {
         CountDownLatch all = new CountDownLatch(2);
-        LockLease free = await(peer().lock(a, renewed()).acquireAsync());
+        LockLease free = await(peer().lock(a, lasting()).acquireAsync());
         Call<Lease> first = thread(all, lock(peer(), b), lock(peer(), a));
         Call<Lease> second = thread(all, lock(peer(), c), lock(peer(), b));
         awaited(Kind.LOCK, a, 1);
@@ -278,10 +278,10 @@ public abstract class DeadlockContract extends Contract {
     @Test
     @DisplayName("a lease acquired asynchronously belongs to no thread, so its waiters are not stuck")
     void anAsynchronousHolderIsNoDeadlock() {
-        kept.add(await(peer().lock(a, renewed()).acquireAsync()));
+        kept.add(await(peer().lock(a, lasting()).acquireAsync()));
         Call<?> call = thread(new CountDownLatch(1), lock(peer(), b), lock(peer(), a));
         awaited(Kind.LOCK, a, 1);
-        CompletionStage<LockLease> waiting = peer().lock(b, renewed()).acquireAsync();
+        CompletionStage<LockLease> waiting = peer().lock(b, lasting()).acquireAsync();
         awaited(Kind.LOCK, b, 1);
         nothingIsFound();
         assertThat(call.isDone() || isDone(waiting)).isFalse();

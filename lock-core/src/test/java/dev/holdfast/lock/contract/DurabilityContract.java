@@ -76,9 +76,9 @@ public abstract class DurabilityContract extends PermitContract {
         Peer peer = peer();
         Peer other = peer();
         failsWith(1, peer.lock(name, durable()).acquireAsync());
-        other.take(name, renewed()).close();
+        other.take(name, lasting()).close();
         failsWith(1, peer.lock(name, durable()).tryAcquireAsync());
-        other.take(name, renewed()).close();
+        other.take(name, lasting()).close();
         fixture.confirming(ALL);
         assertThat(await(peer.lock(name, durable()).acquireAsync()).isHeld()).isTrue();
     }
@@ -164,7 +164,7 @@ public abstract class DurabilityContract extends PermitContract {
         failsWith(0, peer.readWriteLock(name, durable()).tryUpgradeAsync(reading));
         assertThat(reading.isHeld()).isFalse();
         LockLease writing =
-                await(peer().readWriteLock(name, renewed()).writeLock().acquireAsync());
+                await(peer().readWriteLock(name, lasting()).writeLock().acquireAsync());
         assertThat(writing.isHeld()).isTrue();
     }
 
@@ -210,7 +210,7 @@ public abstract class DurabilityContract extends PermitContract {
         fixture.confirming(0);
         Peer peer = peer();
         CompletionStage<LockLease> strict = peer.lock(name, durable()).acquireAsync();
-        CompletionStage<LockLease> content = peer.lock(name, renewed()).acquireAsync();
+        CompletionStage<LockLease> content = peer.lock(name, lasting()).acquireAsync();
         failsWith(0, strict);
         assertThat(await(content).isHeld()).isTrue();
     }

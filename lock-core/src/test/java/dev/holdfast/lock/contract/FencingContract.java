@@ -30,7 +30,7 @@ public abstract class FencingContract extends Contract {
         List<Peer> peers = List.of(peer(), peer(), peer());
         long last = 0;
         for (int i = 0; i < 30; i++) {
-            LockLease lease = peers.get(i % 3).take(name, i % 2 == 0 ? renewed() : manual());
+            LockLease lease = peers.get(i % 3).take(name, i % 2 == 0 ? lasting() : manual());
             assertThat(lease.fencingToken()).isGreaterThan(last);
             last = lease.fencingToken();
             lease.close();
@@ -51,12 +51,12 @@ public abstract class FencingContract extends Contract {
     @Test
     void tokensGrowFromHandOverToHandOver() {
         Peer peer = peer();
-        LockLease first = peer.take(name, renewed());
+        LockLease first = peer.take(name, lasting());
         List<Long> tokens = new CopyOnWriteArrayList<>();
         tokens.add(first.fencingToken());
         List<CompletionStage<?>> waiters = new ArrayList<>();
         for (int i = 0; i < 200; i++)
-            waiters.add(peer.lock(name, renewed()).acquireAsync().thenCompose(lease -> {
+            waiters.add(peer.lock(name, lasting()).acquireAsync().thenCompose(lease -> {
                 tokens.add(lease.fencingToken());
                 return lease.releaseAsync();
             }));
@@ -116,7 +116,7 @@ public abstract class FencingContract extends Contract {
         List<Peer> peers = List.of(peer(), peer(), peer());
         for (int i = 0; i < waiters.length; i++) {
             CompletionStage<?> waiter = peers.get(i % 3)
-                    .lock(name, renewed())
+                    .lock(name, lasting())
                     .acquireAsync()
                     .thenCompose(lease -> {
                         tokens.add(lease.fencingToken());

@@ -87,8 +87,8 @@ public abstract class InspectionContract extends WatcherContract {
     void tracesAreReported() {
         Peer holder = peer(builder -> builder.tracer(subject -> new Traced("trace of the holder & co")));
         Peer waiter = peer(builder -> builder.tracer(subject -> new Traced("4bf92f3577b34da6")));
-        LockLease lease = holder.take(name, renewed());
-        CompletionStage<LockLease> next = waiter.lock(name, renewed()).acquireAsync();
+        LockLease lease = holder.take(name, lasting());
+        CompletionStage<LockLease> next = waiter.lock(name, lasting()).acquireAsync();
         Inspection seen = lookFor(Kind.LOCK, 1);
         assertThat(seen.holders().get(0).origin().trace()).hasValue("trace of the holder & co");
         assertThat(seen.waiters().get(0).origin().trace()).hasValue("4bf92f3577b34da6");
@@ -118,7 +118,7 @@ public abstract class InspectionContract extends WatcherContract {
 
     @Test
     void anAsynchronousHolderHasNoThread() {
-        LockLease lease = await(peer().lock(name, renewed()).acquireAsync());
+        LockLease lease = await(peer().lock(name, lasting()).acquireAsync());
         Origin origin = look(Kind.LOCK).holders().get(0).origin();
         assertThat(origin.isKnown()).isTrue();
         assertThat(origin.thread()).isEmpty();
@@ -128,7 +128,7 @@ public abstract class InspectionContract extends WatcherContract {
     @Test
     @DisplayName("reports no full owner id, because it would allow anybody to release the lock")
     void ownerIdsAreShortened() {
-        peer().take(name, renewed());
+        peer().take(name, lasting());
         LeaseInspector store = fixture.store().inspector();
         String client =
                 await(store.inspect(Kind.LOCK, name)).holders().get(0).owner().client();
@@ -141,9 +141,9 @@ public abstract class InspectionContract extends WatcherContract {
 
     @Test
     void waitersAreNotReportedIfOnlyHoldersAreRequested() {
-        LockLease lease = peer().take(name, renewed());
+        LockLease lease = peer().take(name, lasting());
         Peer waiter = peer();
-        waiter.lock(name, renewed()).acquireAsync();
+        waiter.lock(name, lasting()).acquireAsync();
         lookFor(Kind.LOCK, 1);
         List<Holder> holders = await(watcher().locks().inspector().holdersAsync(Kind.LOCK, name));
         assertThat(holders).extracting(Holder::fencingToken).containsExactly(OptionalLong.of(lease.fencingToken()));
@@ -176,12 +176,12 @@ public abstract class InspectionContract extends WatcherContract {
     void waitersAreReportedInOrder() throws Exception {
         Peer one = peer();
         Peer two = peer();
-        peer().take(name, renewed());
-        Call<LockLease> first = call(() -> one.lock(name, renewed()).acquire());
+        peer().take(name, lasting());
+        Call<LockLease> first = call(() -> one.lock(name, lasting()).acquire());
         lookFor(Kind.LOCK, 1);
-        Call<LockLease> second = call(() -> two.lock(name, renewed()).acquire());
+        Call<LockLease> second = call(() -> two.lock(name, lasting()).acquire());
         lookFor(Kind.LOCK, 2);
-        Call<LockLease> third = call(() -> one.lock(name, renewed()).acquire());
+        Call<LockLease> third = call(() -> one.lock(name, lasting()).acquire());
         Inspection seen = lookFor(Kind.LOCK, 3);
         assertThat(threads(seen.waiters())).containsExactly(thread(first), thread(third), thread(second));
         assertThat(seen.waiters())
@@ -194,10 +194,10 @@ public abstract class InspectionContract extends WatcherContract {
     void waitersOfTheHoldersClientAreLast() {
         Peer holder = peer();
         Peer other = peer();
-        holder.take(name, renewed());
-        Call<LockLease> local = call(() -> holder.lock(name, renewed()).acquire());
+        holder.take(name, lasting());
+        Call<LockLease> local = call(() -> holder.lock(name, lasting()).acquire());
         local.blocks();
-        Call<LockLease> remote = call(() -> other.lock(name, renewed()).acquire());
+        Call<LockLease> remote = call(() -> other.lock(name, lasting()).acquire());
         Inspection seen = lookFor(Kind.LOCK, 2);
         assertThat(threads(seen.waiters())).containsExactly(thread(remote), thread(local));
     }
@@ -217,9 +217,9 @@ public abstract class InspectionContract extends WatcherContract {
     void permitsOfASemaphoreAreReported() throws Exception {
         Peer one = peer();
         Peer two = peer();
-        Call<PermitLease> held = call(() -> one.semaphore(name, 5, renewed()).acquire(4));
+        Call<PermitLease> held = call(() -> one.semaphore(name, 5, lasting()).acquire(4));
         held.get();
-        Call<PermitLease> waits = call(() -> two.semaphore(name, 5, renewed()).acquire(3));
+        Call<PermitLease> waits = call(() -> two.semaphore(name, 5, lasting()).acquire(3));
         Inspection seen = lookFor(Kind.SEMAPHORE, 1);
         assertThat(seen.size()).isEqualTo(5);
         assertThat(seen.holders()).extracting(Holder::permits).containsExactly(4);
@@ -333,7 +333,7 @@ public abstract class InspectionContract extends WatcherContract {
 
     @Test
     void malformedMessagesAreIgnored() {
-        LockLease lease = peer().take(name, renewed());
+        LockLease lease = peer().take(name, lasting());
         LeaseInspector store = fixture.store().inspector();
         String client =
                 await(store.inspect(Kind.LOCK, name)).holders().get(0).owner().client();

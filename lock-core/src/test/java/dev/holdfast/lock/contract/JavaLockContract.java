@@ -85,7 +85,7 @@ public abstract class JavaLockContract extends Contract {
     @Test
     void allViewsOfANameShareTheirCount() throws Exception {
         Peer peer = peer();
-        Lock one = peer.lock(name, renewed()).asJavaLock();
+        Lock one = peer.lock(name, lasting()).asJavaLock();
         Lock two = peer.lock(name, manual()).asJavaLock();
         one.lock();
         two.lock();
@@ -100,17 +100,17 @@ public abstract class JavaLockContract extends Contract {
     @Test
     void viewsOfOtherNamesAndClientsHaveTheirOwnCount() {
         Peer peer = peer();
-        peer.lock(name, renewed()).asJavaLock().lock();
-        assertThat(peer.lock(name + "2", renewed()).asJavaLock().tryLock()).isTrue();
-        assertThat(peer().lock(name, renewed()).asJavaLock().tryLock()).isFalse();
-        assertThatThrownBy(() -> peer().lock(name, renewed()).asJavaLock().unlock())
+        peer.lock(name, lasting()).asJavaLock().lock();
+        assertThat(peer.lock(name + "2", lasting()).asJavaLock().tryLock()).isTrue();
+        assertThat(peer().lock(name, lasting()).asJavaLock().tryLock()).isFalse();
+        assertThatThrownBy(() -> peer().lock(name, lasting()).asJavaLock().unlock())
                 .isInstanceOf(IllegalMonitorStateException.class);
     }
 
     @Test
     @DisplayName("another thread can neither unlock nor enter")
     void anotherThreadCannotUnlock() throws Exception {
-        Lock lock = peer().lock(name, renewed()).asJavaLock();
+        Lock lock = peer().lock(name, lasting()).asJavaLock();
         lock.lock();
         assertThat(call(() -> {
                             lock.unlock();
@@ -129,8 +129,8 @@ public abstract class JavaLockContract extends Contract {
     @Test
     void aLeaseOfTheSameClientDoesNotBelongToTheThread() {
         Peer peer = peer();
-        LockLease lease = peer.take(name, renewed());
-        Lock lock = peer.lock(name, renewed()).asJavaLock();
+        LockLease lease = peer.take(name, lasting());
+        Lock lock = peer.lock(name, lasting()).asJavaLock();
         assertThat(lock.tryLock()).isFalse();
         assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
         lease.close();
@@ -139,11 +139,11 @@ public abstract class JavaLockContract extends Contract {
 
     @Test
     void aWaitOfZeroOrLessIsASingleAttempt() throws Exception {
-        Lock lock = peer().lock(name, renewed()).asJavaLock();
+        Lock lock = peer().lock(name, lasting()).asJavaLock();
         assertThat(lock.tryLock(0, TimeUnit.SECONDS)).isTrue();
         lock.unlock();
         assertThat(lock.tryLock(-5, TimeUnit.DAYS)).isTrue();
-        Lock other = peer().lock(name, renewed()).asJavaLock();
+        Lock other = peer().lock(name, lasting()).asJavaLock();
         assertThat(other.tryLock(0, TimeUnit.SECONDS)).isFalse();
         assertThat(other.tryLock(Long.MIN_VALUE, TimeUnit.NANOSECONDS)).isFalse();
         lock.unlock();
@@ -160,8 +160,8 @@ public abstract class JavaLockContract extends Contract {
 
     @Test
     void aWaitingThreadIsWokenByUnlock() throws Exception {
-        Lock lock = peer().lock(name, renewed()).asJavaLock();
-        Lock other = peer().lock(name, renewed()).asJavaLock();
+        Lock lock = peer().lock(name, lasting()).asJavaLock();
+        Lock other = peer().lock(name, lasting()).asJavaLock();
         lock.lock();
         Call<Boolean> waiter = call(() -> {
             other.lock();
@@ -318,7 +318,7 @@ public abstract class JavaLockContract extends Contract {
     void aLostLockThatAnotherClientHoldsCannotBeLockedAgain() {
         Lock lock = peer().lock(name, manual()).asJavaLock();
         lock.lock();
-        LockLease next = await(peer().lock(name, renewed()).acquireAsync());
+        LockLease next = await(peer().lock(name, lasting()).acquireAsync());
         assertThat(lock.tryLock()).isFalse();
         assertThatThrownBy(lock::unlock).isInstanceOf(LeaseLostException.class);
         assertThat(next.isHeld()).isTrue();
@@ -332,7 +332,7 @@ public abstract class JavaLockContract extends Contract {
     void anUnlockDoesNotAffectTheNextHolder() {
         Lock lock = peer().lock(name, manual()).asJavaLock();
         lock.lock();
-        LockLease next = await(peer().lock(name, renewed()).acquireAsync());
+        LockLease next = await(peer().lock(name, lasting()).acquireAsync());
         assertThatThrownBy(lock::unlock).isInstanceOf(LeaseLostException.class);
         assertThat(next.isHeld()).isTrue();
         assertThat(isFree()).isFalse();
@@ -340,7 +340,7 @@ public abstract class JavaLockContract extends Contract {
 
     @Test
     void conditionsAreNotSupported() {
-        Lock lock = peer().lock(name, renewed()).asJavaLock();
+        Lock lock = peer().lock(name, lasting()).asJavaLock();
         assertThatThrownBy(lock::newCondition).isInstanceOf(UnsupportedOperationException.class);
     }
 

@@ -53,9 +53,9 @@ public abstract class LockBadInputContract extends Contract {
     void theLongestNamesAreAccepted() {
         Peer peer = peer();
         for (String longest : List.of("x".repeat(512 - name.length()) + name, "é".repeat(220) + name)) {
-            LockLease lease = peer.take(longest, renewed());
+            LockLease lease = peer.take(longest, lasting());
             assertThat(lease.name()).isEqualTo(longest);
-            assertThat(peer().lock(longest, renewed()).tryAcquire()).isEmpty();
+            assertThat(peer().lock(longest, lasting()).tryAcquire()).isEmpty();
             lease.close();
         }
     }
@@ -100,11 +100,11 @@ public abstract class LockBadInputContract extends Contract {
             held.close();
             peer.locks().all(name, name + " b").tryAcquire(none).orElseThrow().close();
             peer.locks().semaphore(name, 1).tryAcquire(none).orElseThrow().close();
-            LockLease read = peer.readWriteLock(name, renewed())
+            LockLease read = peer.readWriteLock(name, lasting())
                     .readLock()
                     .tryAcquire(none)
                     .orElseThrow();
-            peer.readWriteLock(name, renewed())
+            peer.readWriteLock(name, lasting())
                     .tryUpgrade(read, none)
                     .orElseThrow()
                     .close();

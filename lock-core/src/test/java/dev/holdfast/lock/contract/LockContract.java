@@ -55,8 +55,8 @@ public abstract class LockContract extends Contract {
 
     @Test
     void noMethodAcquiresAHeldLock() throws Exception {
-        try (LockLease lease = peer().take(name, renewed())) {
-            for (DistributedLock lock : List.of(peer().lock(name, renewed()), peer().lock(name, renewed()))) {
+        try (LockLease lease = peer().take(name, lasting())) {
+            for (DistributedLock lock : List.of(peer().lock(name, lasting()), peer().lock(name, lasting()))) {
                 assertThat(lock.tryAcquire()).isEmpty();
                 assertThat(await(lock.tryAcquireAsync())).isEmpty();
                 assertThat(await(lock.tryAcquireAsync(leases(0.05)))).isEmpty();
@@ -69,8 +69,8 @@ public abstract class LockContract extends Contract {
     @Test
     void aHolderThatAcquiresAgainWaitsForItself() {
         Peer peer = peer();
-        LockLease lease = peer.take(name, renewed());
-        DistributedLock again = peer.lock(name, renewed());
+        LockLease lease = peer.take(name, lasting());
+        DistributedLock again = peer.lock(name, lasting());
         assertThat(again.tryAcquire()).isEmpty();
         assertThat(await(again.tryAcquireAsync(leases(0.05)))).isEmpty();
         CompletionStage<LockLease> waiting = again.acquireAsync();
@@ -85,12 +85,12 @@ public abstract class LockContract extends Contract {
         Peer peer = peer();
         Peer other = peer();
         assertThat((name + "Aa").hashCode()).isEqualTo((name + "BB").hashCode());
-        LockLease one = peer.take(name + "Aa", renewed());
-        LockLease two = peer.take(name + "BB", renewed());
-        LockLease three = other.take(name + "C", renewed());
+        LockLease one = peer.take(name + "Aa", lasting());
+        LockLease two = peer.take(name + "BB", lasting());
+        LockLease three = other.take(name + "C", lasting());
         assertThat(List.of(one, two, three)).allMatch(LockLease::isHeld);
-        assertThat(other.lock(name + "Aa", renewed()).tryAcquire()).isEmpty();
-        assertThat(other.lock(name + "BB", renewed()).tryAcquire()).isEmpty();
+        assertThat(other.lock(name + "Aa", lasting()).tryAcquire()).isEmpty();
+        assertThat(other.lock(name + "BB", lasting()).tryAcquire()).isEmpty();
     }
 
     @Test
@@ -140,7 +140,7 @@ public abstract class LockContract extends Contract {
     @Test
     void lockObjectsOfOneNameAreOneLock() {
         Peer peer = peer();
-        LockLease lease = peer.lock(name).withOptions(renewed()).tryAcquire().orElseThrow();
+        LockLease lease = peer.lock(name).withOptions(lasting()).tryAcquire().orElseThrow();
         assertThat(peer.lock(name).tryAcquire()).isEmpty();
         lease.close();
         assertThat(peer.lock(name).tryAcquire()).isPresent();
@@ -157,7 +157,7 @@ public abstract class LockContract extends Contract {
     void aTrySendsOneRequest() {
         Peer peer = peer();
         Peer other = peer();
-        peer.take(name, manual());
+        peer.take(name, lasting().withRenewal(LeaseOptions.Renewal.MANUAL));
         assertThat(peer.wire().calls()).hasSize(1);
         assertThat(other.lock(name, manual()).tryAcquire()).isEmpty();
         assertThat(await(other.lock(name, manual()).tryAcquireAsync())).isEmpty();
@@ -169,7 +169,7 @@ public abstract class LockContract extends Contract {
     void aTrySendsNothingIfThisClientHolds() {
         assumeTrue(subject() != Exclusive.LAST_PERMIT, "a semaphore may have become larger");
         Peer peer = peer();
-        peer.take(name, manual());
+        peer.take(name, lasting().withRenewal(LeaseOptions.Renewal.MANUAL));
         assertThat(peer.lock(name, manual()).tryAcquire()).isEmpty();
         assertThat(await(peer.lock(name, manual()).tryAcquireAsync())).isEmpty();
         assertThat(peer.wire().calls()).hasSize(1);
@@ -193,16 +193,16 @@ public abstract class LockContract extends Contract {
     @Test
     void aClosedLeaseFreesTheLock() {
         Peer peer = peer();
-        try (LockLease lease = peer.take(name, renewed())) {
+        try (LockLease lease = peer.take(name, lasting())) {
             assertThat(lease.isHeld()).isTrue();
         }
-        assertThat(peer().lock(name, renewed()).tryAcquire()).isPresent();
+        assertThat(peer().lock(name, lasting()).tryAcquire()).isPresent();
     }
 
     @Test
     @DisplayName("a lease belongs to whichever thread has the object")
     void anyThreadMayUseAndCloseALease() throws Exception {
-        LockLease lease = peer().take(name, manual());
+        LockLease lease = peer().take(name, lasting().withRenewal(LeaseOptions.Renewal.MANUAL));
         assertThat(call(lease::isHeld).get()).isTrue();
         assertThat(call(lease::release).get()).isEqualTo(ReleaseOutcome.RELEASED);
         assertThat(peer().lock(name, manual()).tryAcquire()).isPresent();
@@ -213,10 +213,10 @@ public abstract class LockContract extends Contract {
     void anExpiredHolderCannotReleaseItsSuccessor() {
         LockLease late = peer().take(name, manual());
         fixture.eventually("the lease ends", () -> !late.isHeld());
-        LockLease next = await(peer().lock(name, renewed()).acquireAsync());
+        LockLease next = await(peer().lock(name, lasting()).acquireAsync());
         assertThat(late.release()).isEqualTo(ReleaseOutcome.EXPIRED);
         assertThat(next.isHeld()).isTrue();
-        assertThat(peer().lock(name, renewed()).tryAcquire()).isEmpty();
+        assertThat(peer().lock(name, lasting()).tryAcquire()).isEmpty();
         assertThat(next.release()).isEqualTo(ReleaseOutcome.RELEASED);
     }
 
@@ -236,11 +236,11 @@ public abstract class LockContract extends Contract {
 
     @Test
     void aReleasedLeaseCannotBeRenewed() {
-        LockLease lease = peer().take(name, renewed());
+        LockLease lease = peer().take(name, lasting());
         lease.close();
         assertThatThrownBy(lease::renew).isInstanceOf(LeaseLostException.class);
         assertThatThrownBy(() -> lease.ensureRemaining(Duration.ofMillis(1))).isInstanceOf(LeaseLostException.class);
-        assertThat(peer().lock(name, renewed()).tryAcquire()).isPresent();
+        assertThat(peer().lock(name, lasting()).tryAcquire()).isPresent();
     }
 
     @Test
@@ -290,7 +290,7 @@ public abstract class LockContract extends Contract {
             calls.add(call(() -> {
                 for (int round = 0; round < 40; round++) {
                     int key = (first + round) % 5;
-                    try (LockLease lease = peer.lock(name + key, renewed()).acquire()) {
+                    try (LockLease lease = peer.lock(name + key, lasting()).acquire()) {
                         if (++inside[key] != 1) throw new AssertionError("two at once in " + key);
                         entered[key]++;
                         Thread.yield();

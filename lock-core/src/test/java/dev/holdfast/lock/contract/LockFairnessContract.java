@@ -41,7 +41,7 @@ public abstract class LockFairnessContract extends Contract {
     @Test
     void callersOfOneClientAreServedInOrder() {
         Peer peer = peer();
-        LockLease lease = peer.take(name, renewed());
+        LockLease lease = peer.take(name, lasting());
         List<CompletionStage<?>> turns = new ArrayList<>();
         for (int i = 0; i < 10; i++) turns.add(queue(peer, "" + i));
         lease.close();
@@ -52,12 +52,12 @@ public abstract class LockFairnessContract extends Contract {
     @Test
     void threadsOfOneClientAreServedInOrder() throws Exception {
         Peer peer = peer();
-        LockLease lease = peer.take(name, renewed());
+        LockLease lease = peer.take(name, lasting());
         List<Call<Boolean>> calls = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             String who = "" + i;
             Call<Boolean> call = call(() -> {
-                try (LockLease got = peer.lock(name, renewed()).acquire()) {
+                try (LockLease got = peer.lock(name, lasting()).acquire()) {
                     order.add(who);
                     return got.isHeld();
                 }
@@ -72,7 +72,7 @@ public abstract class LockFairnessContract extends Contract {
 
     @Test
     void clientsAreServedInOrder() {
-        LockLease lease = peer().take(name, renewed());
+        LockLease lease = peer().take(name, lasting());
         List<CompletionStage<?>> turns = new ArrayList<>();
         for (int i = 0; i < 6; i++) turns.add(queue(peer(), "" + i));
         lease.close();
@@ -223,11 +223,11 @@ public abstract class LockFairnessContract extends Contract {
     void aBusyClientYieldsToOthers() {
         Peer busy = peer();
         Peer other = peer();
-        LockLease lease = busy.take(name, renewed());
+        LockLease lease = busy.take(name, lasting());
         CompletionStage<?> turn = queue(other, "other");
         List<CompletionStage<?>> turns = new ArrayList<>();
         for (int i = 0; i < 300; i++) {
-            turns.add(busy.lock(name, renewed()).acquireAsync().thenCompose(got -> {
+            turns.add(busy.lock(name, lasting()).acquireAsync().thenCompose(got -> {
                 order.add("busy");
                 return got.releaseAsync();
             }));

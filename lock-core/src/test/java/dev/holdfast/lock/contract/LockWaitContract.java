@@ -137,15 +137,15 @@ public abstract class LockWaitContract extends Contract {
             "a timed try ends when its wait is over, neither before nor much after, even if other callers of its client wait")
     void aTimedTryEndsInTime() {
         Peer other = peer();
-        peer().take(name, renewed());
-        other.lock(name, renewed()).acquireAsync();
+        peer().take(name, lasting());
+        other.lock(name, lasting()).acquireAsync();
         Duration wait = leases(0.37);
         long began = fixture.time().nanos();
         List<CompletionStage<Long>> ends = new ArrayList<>();
         List<CompletionStage<Optional<LockLease>>> stages = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             CompletionStage<Optional<LockLease>> stage =
-                    other.lock(name, renewed()).tryAcquireAsync(wait);
+                    other.lock(name, lasting()).tryAcquireAsync(wait);
             stages.add(stage);
             ends.add(completion(stage));
         }
@@ -169,11 +169,11 @@ public abstract class LockWaitContract extends Contract {
 
     @Test
     void aTimedTryTakesALockThatIsFreedInTime() throws Exception {
-        LockLease lease = peer().take(name, renewed());
+        LockLease lease = peer().take(name, lasting());
         Peer other = peer();
-        CompletionStage<Optional<LockLease>> async = other.lock(name, renewed()).tryAcquireAsync(fixture.lease());
+        CompletionStage<Optional<LockLease>> async = other.lock(name, lasting()).tryAcquireAsync(fixture.lease());
         Call<Optional<LockLease>> blocking =
-                call(() -> other.lock(name, renewed()).tryAcquire(Duration.ofDays(365)));
+                call(() -> other.lock(name, lasting()).tryAcquire(Duration.ofDays(365)));
         blocking.blocks();
         lease.close();
         LockLease first = await(async).orElseThrow();
@@ -186,7 +186,7 @@ public abstract class LockWaitContract extends Contract {
     void theShortestWaitStillAsksTheStore() {
         for (int i = 0; i < 5; i++) {
             Peer peer = peer();
-            LockLease lease = await(peer.lock(name, renewed()).tryAcquireAsync(Duration.ofNanos(1)))
+            LockLease lease = await(peer.lock(name, lasting()).tryAcquireAsync(Duration.ofNanos(1)))
                     .orElseThrow();
             lease.close();
         }

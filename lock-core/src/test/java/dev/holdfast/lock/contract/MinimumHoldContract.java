@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 public abstract class MinimumHoldContract extends Contract {
 
     private LeaseOptions atLeast(double leases) {
-        return renewed().withMinimumHold(leases(leases));
+        return lasting().withMinimumHold(leases(leases));
     }
 
     /** Times are measured from before the beginning of the hold. */
@@ -43,7 +43,7 @@ public abstract class MinimumHoldContract extends Contract {
     void aWaiterOfAnotherClientFollowsAfterTheMinimumHold() {
         long began = fixture.time().nanos();
         LockLease lease = peer().take(name, atLeast(0.6));
-        CompletionStage<LockLease> waiter = peer().lock(name, renewed()).acquireAsync();
+        CompletionStage<LockLease> waiter = peer().lock(name, lasting()).acquireAsync();
         fixture.passes(leases(0.05));
         lease.close();
         assertThat(await(waiter).isHeld()).isTrue();
@@ -56,16 +56,16 @@ public abstract class MinimumHoldContract extends Contract {
         LockLease lease = peer().take(name, atLeast(0.2));
         fixture.during(leases(0.3), "it is held", lease::isHeld);
         assertThat(lease.release()).isEqualTo(ReleaseOutcome.RELEASED);
-        peer().take(name, renewed()).close();
+        peer().take(name, lasting()).close();
     }
 
     @Test
     void aMinimumHoldLongerThanTheLeaseOutlivesACrashedHolder() {
         Peer dying = peer();
         long began = fixture.time().nanos();
-        dying.take(name, atLeast(1.6));
+        dying.take(name, renewed().withMinimumHold(leases(1.6)));
         dying.vanish();
-        await(peer().lock(name, renewed()).acquireAsync()).close();
+        await(peer().lock(name, lasting()).acquireAsync()).close();
         nobodyHadItBefore(leases(1.6), began);
     }
 
@@ -73,13 +73,13 @@ public abstract class MinimumHoldContract extends Contract {
     void aDelayedReleaseDoesNotExtendTheMinimumHold() {
         Peer peer = peer(settings -> settings.patience(leases(5)));
         long began = fixture.time().nanos();
-        LockLease lease = peer.take(name, atLeast(0.6));
+        LockLease lease = peer.take(name, renewed().withMinimumHold(leases(0.6)));
         peer.wire().fault(Fault.LOST_REQUEST);
         CompletionStage<ReleaseOutcome> released = lease.releaseAsync();
         fixture.passes(leases(0.3));
         peer.wire().fault(Fault.NONE);
         assertThat(await(released)).isEqualTo(ReleaseOutcome.RELEASED);
-        await(peer().lock(name, renewed()).acquireAsync()).close();
+        await(peer().lock(name, lasting()).acquireAsync()).close();
         nobodyHadItBefore(leases(0.6), began);
         inTime(leases(0.85), began);
     }
@@ -90,8 +90,8 @@ public abstract class MinimumHoldContract extends Contract {
         assumeTrue(early instanceof EngineLease, "a permit cannot do that");
         assertThat(((EngineLease) early).releaseAfter(Duration.ZERO)).isEqualTo(ReleaseOutcome.RELEASED);
         Peer peer = peer();
-        LockLease late = peer.take(name, renewed());
-        CompletionStage<LockLease> local = peer.lock(name, renewed()).acquireAsync();
+        LockLease late = peer.take(name, lasting());
+        CompletionStage<LockLease> local = peer.lock(name, lasting()).acquireAsync();
         long began = fixture.time().nanos();
         assertThat(((EngineLease) late).releaseAfter(leases(0.6))).isEqualTo(ReleaseOutcome.RELEASED);
         await(local).close();

@@ -101,7 +101,7 @@ public abstract class MultiLockContract extends Contract {
 
     @Test
     void aTryForManyLocksKeepsNoneIfOneOfTheLastIsBusy() {
-        peer().take(name + "1249", renewed());
+        peer().take(name + "1249", lasting());
         assertThat(await(many(peer(), 250).tryAcquireAsync())).isEmpty();
         isFree("1000");
         isFree("1150");
@@ -129,11 +129,11 @@ public abstract class MultiLockContract extends Contract {
 
     @Test
     void aTryThatFailsTakesNothing() throws Exception {
-        LockLease busy = peer().take(name + "b", renewed());
+        LockLease busy = peer().take(name + "b", lasting());
         Peer peer = peer();
-        assertThat(call(() -> all(peer, renewed(), "a", "b", "c").tryAcquire()).get())
+        assertThat(call(() -> all(peer, lasting(), "a", "b", "c").tryAcquire()).get())
                 .isEmpty();
-        assertThat(await(all(peer, renewed(), "a", "b", "c").tryAcquireAsync())).isEmpty();
+        assertThat(await(all(peer, lasting(), "a", "b", "c").tryAcquireAsync())).isEmpty();
         isFree("a");
         isFree("c");
         assertThat(busy.isHeld()).isTrue();
@@ -141,8 +141,8 @@ public abstract class MultiLockContract extends Contract {
 
     @Test
     void aWaitThatTimesOutReleasesWhatItHeld() {
-        LockLease busy = peer().take(name + "b", renewed());
-        assertThat(await(all(peer(), renewed(), "a", "b").tryAcquireAsync(leases(0.3))))
+        LockLease busy = peer().take(name + "b", lasting());
+        assertThat(await(all(peer(), lasting(), "a", "b").tryAcquireAsync(leases(0.3))))
                 .isEmpty();
         isFree("a");
         assertThat(busy.isHeld()).isTrue();
@@ -192,7 +192,7 @@ public abstract class MultiLockContract extends Contract {
         AtomicInteger inside = new AtomicInteger();
         List<CompletableFuture<?>> done = new ArrayList<>();
         for (int i = 0; i < 48; i++) {
-            CompletionStage<?> one = all(peers.get(i % 3), renewed(), orders.get(i % 4))
+            CompletionStage<?> one = all(peers.get(i % 3), lasting(), orders.get(i % 4))
                     .acquireAsync()
                     .thenCompose(lease -> {
                         assertThat(inside.incrementAndGet()).isEqualTo(1);
@@ -310,7 +310,7 @@ public abstract class MultiLockContract extends Contract {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("names");
         assertThatThrownBy(() -> peer.locks().all("a", null)).isInstanceOf(NullPointerException.class);
-        MultiLease lease = await(all(peer, renewed(), "a", "b").acquireAsync());
+        MultiLease lease = await(all(peer, lasting(), "a", "b").acquireAsync());
         assertThatThrownBy(() -> lease.lease("x"))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("x");

@@ -22,8 +22,8 @@ public abstract class NamesContract extends WatcherContract {
     void namesAreListedByPrefix() {
         Peer holder = peer();
         List<String> names = List.of(name + "*a", name + "?a", name + "[ab]", name + "\\a", name + "{a}", name + "^a");
-        names.forEach(each -> holder.take(each, renewed()));
-        LockLease other = holder.take(name, renewed());
+        names.forEach(each -> holder.take(each, lasting()));
+        LockLease other = holder.take(name, lasting());
         for (String each : names) {
             assertThat(names(Kind.LOCK, each.substring(0, name.length() + 1))).containsExactly(each);
         }
@@ -36,9 +36,9 @@ public abstract class NamesContract extends WatcherContract {
     @Test
     void eachKindHasItsNames() {
         Peer peer = peer();
-        peer.take(name + "-lock", renewed());
-        await(peer.semaphore(name + "-semaphore", 2, renewed()).acquireAsync(1));
-        await(peer.readWriteLock(name + "-both", renewed()).writeLock().acquireAsync());
+        peer.take(name + "-lock", lasting());
+        await(peer.semaphore(name + "-semaphore", 2, lasting()).acquireAsync(1));
+        await(peer.readWriteLock(name + "-both", lasting()).writeLock().acquireAsync());
         assertThat(names(Kind.LOCK, name)).containsExactly(name + "-lock");
         assertThat(names(Kind.SEMAPHORE, name)).containsExactly(name + "-semaphore");
         assertThat(names(Kind.READ, name)).containsExactly(name + "-both");
