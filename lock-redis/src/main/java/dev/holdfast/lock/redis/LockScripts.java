@@ -10,7 +10,10 @@ final class LockScripts {
     static final Script ACQUIRE_PAUSED = load("lock_acquire_paused.lua");
     static final Script ACQUIRE_ALL = load("lock_all.lua");
     static final Script EACH = load("lock_each.lua");
+
+    /** Releases of the {@link Outbox}. Unlike {@link #LEAVE_ALL}, it has the digest of {@link #EACH}. */
     static final Script EACH_LEAVING = EACH.asUpkeep();
+
     static final Script RENEW = upkeep(load("lock_renew.lua")).asRenewal();
     static final Script RENEW_ALL = upkeep(load("lock_renew_all.lua")).asRenewal();
     static final Script KEEP = upkeep(load("lock_keep.lua"));
