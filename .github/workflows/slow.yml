@@ -1,4 +1,4 @@
-# What takes too long for each change; docs/contributing.md lists the commands.
+# What takes too long for each change; docs/contributing/README.md lists the commands.
 name: Slower tests
 
 on:
