@@ -1,4 +1,4 @@
-name: Fault
+name: Bug report
 description: Something does not do what its documentation says
 labels: [bug]
 body:
@@ -21,7 +21,7 @@ body:
     id: versions
     attributes:
       label: Versions
-      description: Of Holdfast, the JDK, the Redis client (Lettuce or Redisson) and the server.
+      description: Of Holdfast, the JDK, the Redis client (Lettuce, Redisson or Jedis) and the server.
       placeholder: Holdfast 0.1.0, JDK 21, Lettuce 7.9.0, Redis 8.6
     validations:
       required: true

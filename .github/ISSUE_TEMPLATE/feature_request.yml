@@ -1,4 +1,4 @@
-name: Wish
+name: Feature request
 description: Something that the library should do
 labels: [enhancement]
 body:
