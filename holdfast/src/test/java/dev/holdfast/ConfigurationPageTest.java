@@ -41,7 +41,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/configuration.md} has every option of every exported class, no other, and the defaults the code has. */
+/** {@code docs/reference/configuration.md} has every option of every exported class, no other, and the defaults the code has. */
 class ConfigurationPageTest {
 
     private static final Path TOP = Path.of("").toAbsolutePath().getParent();
@@ -151,7 +151,7 @@ class ConfigurationPageTest {
     private static Map<String, Map<String, String>> page() throws IOException {
         Map<String, Map<String, String>> types = new TreeMap<>();
         Map<String, String> rows = new LinkedHashMap<>();
-        for (String line : Files.readAllLines(TOP.resolve("docs/configuration.md"))) {
+        for (String line : Files.readAllLines(TOP.resolve("docs/reference/configuration.md"))) {
             Matcher heading = HEADING.matcher(line);
             if (heading.find()) types.put(heading.group(1), rows = new LinkedHashMap<>());
             else if (line.startsWith("#")) rows = new LinkedHashMap<>();

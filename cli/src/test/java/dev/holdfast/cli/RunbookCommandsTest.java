@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The commands of {@code docs/runbook.md}, as printed, in the namespace of {@code docs/production.md}. */
+/** The commands of {@code docs/runbook.md}, as printed, in the namespace of {@code docs/operate/production.md}. */
 @Tag("long")
 class RunbookCommandsTest {
 
