@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Clients of different releases share counters. So what their scripts leave in keys is written down, as layout 1, and stays as
- * it is: see {@code docs/internals.md}. A change that older clients do not notice is recorded anew: copy
+ * it is: see {@code docs/contributing/internals.md}. A change that older clients do not notice is recorded anew: copy
  * {@code target/layout-1.txt} to the resources.
  */
 @Tag("slow") // which client library makes no difference

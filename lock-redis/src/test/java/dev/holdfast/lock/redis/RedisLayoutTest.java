@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
  *
  * <p>If older clients are not affected by a change (an additional key, a new kind of message), record the layout
  * again: copy {@code target/layout-1.txt} to the resources. Any other change is a new layout, with its own keys and
- * channels: see {@code docs/internals.md}.
+ * channels: see {@code docs/contributing/internals.md}.
  */
 @Tag("slow") // which client library makes no difference
 @Timeout(60)

@@ -58,7 +58,7 @@ final class Sandbox {
         } catch (UncheckedIOException e) {
             throw new IllegalStateException(
                     "The network suite cannot run here. It needs Linux with user namespaces, util-linux,"
-                            + " iproute2 and nftables (see docs/contributing.md): "
+                            + " iproute2 and nftables (see docs/contributing/README.md): "
                             + e.getCause().getMessage());
         }
     }

@@ -189,7 +189,7 @@ public final class Overview {
             text.append("""
 
                     Each line names the peer that is furthest ahead. Differences below 5 % (p99: 25 %) are not listed.
-                    [What the guarantees cost](internals.md#what-the-guarantees-cost) explains the main ones.
+                    [What the guarantees cost](contributing/internals.md#what-the-guarantees-cost) explains the main ones.
                     """);
         }
         return text.toString();

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Hand-made locks and counters beside their counterparts: the rows of {@code docs/migration.md}, in its order. */
+/** Hand-made locks and counters beside their counterparts: the rows of {@code docs/reference/migration.md}, in its order. */
 final class FromCommands extends Application {
 
     private static final String COMPARE_AND_DELETE =

@@ -19,7 +19,7 @@ import dev.holdfast.lock.meeting.DistributedLatch;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Each call of Hazelcast's CP subsystem beside its counterpart: the rows of {@code docs/migration.md}, in its order. */
+/** Each call of Hazelcast's CP subsystem beside its counterpart: the rows of {@code docs/reference/migration.md}, in its order. */
 final class FromHazelcast extends Application {
 
     private final HazelcastInstance hazelcast;

@@ -18,7 +18,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.provider.redis.spring.RedisLockProvider;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
-/** Each call of ShedLock beside its counterpart: the rows of {@code docs/migration.md}, in its order. */
+/** Each call of ShedLock beside its counterpart: the rows of {@code docs/reference/migration.md}, in its order. */
 final class FromShedLock extends Application {
 
     private final LettuceConnectionFactory connections;

@@ -15,7 +15,7 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 import org.springframework.integration.redis.util.RedisLockRegistry;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 
-/** Each call of Spring Integration beside its counterpart: the rows of {@code docs/migration.md}, in its order. */
+/** Each call of Spring Integration beside its counterpart: the rows of {@code docs/reference/migration.md}, in its order. */
 @SuppressWarnings("try") // some leases are only held
 final class FromSpringIntegration extends Application {
 

@@ -29,7 +29,7 @@ import org.redisson.api.RSemaphore;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 
-/** What {@code docs/migration.md} says is different from Redisson is, on both sides. */
+/** What {@code docs/reference/migration.md} says is different from Redisson is, on both sides. */
 @Timeout(60)
 final class MigrationDifferencesTest {
 

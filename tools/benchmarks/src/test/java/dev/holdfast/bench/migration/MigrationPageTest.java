@@ -22,12 +22,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The calls in {@code docs/migration.md} are those of the classes beside this one, which compile and run. */
+/** The calls in {@code docs/reference/migration.md} are those of the classes beside this one, which compile and run. */
 @Timeout(60)
 @Tag("long")
 final class MigrationPageTest {
 
-    private static final Path PAGE = Path.of("../../docs/migration.md");
+    private static final Path PAGE = Path.of("../../docs/reference/migration.md");
     private static final Path SOURCES = Path.of("src/test/java");
 
     /** What a method does by the other library, and what by this one; the rest of it tidies up. */

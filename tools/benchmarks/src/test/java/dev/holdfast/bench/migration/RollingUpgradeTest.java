@@ -37,7 +37,7 @@ import org.redisson.config.Config;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.integration.redis.util.RedisLockRegistry;
 
-/** Old and new instances side by side, and across a restart, as {@code docs/migration.md} describes. */
+/** Old and new instances side by side, and across a restart, as {@code docs/reference/migration.md} describes. */
 @Timeout(120)
 @SuppressWarnings("try") // some leases are only held
 final class RollingUpgradeTest {
