@@ -91,12 +91,13 @@ class ReadmeTest {
                 .skip(1) // the project itself
                 .map(found -> found.group(1) + ":" + found.group(2) + ":" + found.group(3))
                 .toList();
-        assertThat(Files.readString(root().resolve("docs/getting-started.md"))).contains(dependencies);
+        assertThat(Files.readString(root().resolve("docs/reference/artifacts.md")))
+                .contains(dependencies);
     }
 
     @Test
     void itsFaultsShowTheHarmToLocksThatTheSafetyPageShows() throws IOException {
-        List<String> safety = Files.readAllLines(root().resolve("docs/safety.md"));
+        List<String> safety = Files.readAllLines(root().resolve("docs/reference/safety.md"));
         List<String> rows = readme().lines()
                 .dropWhile(line -> !line.startsWith("| fault |"))
                 .takeWhile(line -> line.startsWith("|"))
@@ -128,13 +129,28 @@ class ReadmeTest {
     }
 
     @Test
-    void itsFirstScreenLinksToTheLimitationsAndHasTheTwoCommands() throws IOException {
+    void itsFirstScreenHasTheDependencyTheTwoCommandsAndALinkToTheLimitations() throws IOException {
         List<String> lines = readme().lines().toList();
         assertThat(lines).hasSizeLessThan(150).contains("## How it works", "## Limitations");
-        assertThat(String.join("\n", lines.subList(0, 50)))
+        assertThat(String.join("\n", lines.subList(0, 30)))
                 .contains("](#limitations)")
+                .contains("<artifactId>holdfast</artifactId>")
                 .contains("`./demo`")
                 .contains("`mvn verify`");
+    }
+
+    @Test
+    void eachPageOfTheFirstReadingEndsWithALinkToTheNext() throws IOException {
+        Path page = root().resolve("README.md");
+        for (String next :
+                List.of("start/getting-started.md", "start/concepts.md", "features/locks.md", "operate/checklist.md")) {
+            Path target = root().resolve("docs").resolve(next);
+            List<String> lines = Files.readAllLines(page);
+            assertThat(lines.get(lines.size() - 1))
+                    .startsWith("Next: ")
+                    .contains("](" + page.getParent().relativize(target) + ")");
+            page = target;
+        }
     }
 
     private List<?> errors(String piece) {

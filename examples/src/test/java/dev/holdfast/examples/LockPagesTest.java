@@ -1,0 +1,189 @@
+package dev.holdfast.examples;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.holdfast.Holdfast;
+import dev.holdfast.lock.LockLease;
+import dev.holdfast.lock.Subject;
+import dev.holdfast.lock.fence.JdbcFenceGate;
+import dev.holdfast.lock.fence.StaleTokenException;
+import dev.holdfast.rig.LocalRedis;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongUnaryOperator;
+import java.util.regex.Pattern;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The programs on the manual's pages about locks, fencing, semaphores and production, run as printed. */
+@Timeout(120)
+@Tag("long")
+final class LockPagesTest {
+
+    private static final String CLASS_PATH = System.getProperty("java.class.path");
+
+    private final LocalRedis server = LocalRedis.start();
+    private final Holdfast holdfast = Holdfast.connect(server.uri());
+
+    @TempDir
+    Path classes;
+
+    @AfterEach
+    void close() {
+        holdfast.close();
+        server.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"locks, SendInvoice", "multi-locks, Transfer", "semaphores, GatewayCalls"})
+    void theFirstExampleOfAPageRuns(String page, String type) throws Exception {
+        try (URLClassLoader loader = compile("features/" + page + ".md", type)) {
+            method(loader, type, "main").invoke(null, (Object) new String[0]);
+        }
+    }
+
+    @Test
+    void theHandlerTellsSuccessContentionAndAnOutageApart() throws Exception {
+        AtomicInteger runs = new AtomicInteger();
+        Runnable work = runs::incrementAndGet;
+        try (URLClassLoader loader = compile("features/locks.md", "InvoiceHandler")) {
+            Method handle = method(loader, "InvoiceHandler", "handle");
+            assertThat(handle.invoke(null, holdfast, 42, work)).isEqualTo(200);
+            try (LockLease other = holdfast.lock("invoice:42").tryAcquire().orElseThrow()) {
+                assertThat(handle.invoke(null, holdfast, 42, work)).isEqualTo(409);
+                assertThat(other.isHeld()).isTrue();
+            }
+            server.kill();
+            assertThat(handle.invoke(null, holdfast, 42, work)).isEqualTo(503);
+        }
+        assertThat(runs).hasValue(1);
+    }
+
+    @Test
+    void aHolderThatLosesItsLeaseAfterItsReadDoesNotOverwriteTheNextHolder() throws Exception {
+        try (URLClassLoader loader = compile("features/fencing.md", "FencedInvoices");
+                Connection database = invoiceOf100()) {
+            Method change = method(loader, "FencedInvoices", "changeAmount");
+            LongUnaryOperator add50 = amount -> amount + 50;
+            LongUnaryOperator add10AfterAPause = amount -> {
+                holdfast.inspector().forceRelease(Subject.lock("invoice:42"), "test");
+                try (Holdfast next = Holdfast.connect(server.uri())) {
+                    assertThat(change.invoke(null, next, database, 42, add50)).isEqualTo(true);
+                } catch (ReflectiveOperationException e) {
+                    throw new IllegalStateException(e);
+                }
+                return amount + 10;
+            };
+            assertThat(change.invoke(null, holdfast, database, 42, add10AfterAPause))
+                    .isEqualTo(false);
+            assertThat(amount(database)).isEqualTo(150);
+        }
+    }
+
+    @Test
+    void theFencedTransactionCommitsUntilItsGateHasSeenANewerToken() throws Exception {
+        try (URLClassLoader loader = compile("features/fencing.md", "FencedTransaction");
+                Connection database = invoiceOf100()) {
+            method(loader, "FencedTransaction", "createTable").invoke(null, database);
+            Method doubleAmount = method(loader, "FencedTransaction", "doubleAmount");
+            doubleAmount.invoke(null, holdfast, database);
+            JdbcFenceGate.inDefaultTable().admit(database, "invoice:42", Long.MAX_VALUE);
+            database.commit();
+            assertThatThrownBy(() -> doubleAmount.invoke(null, holdfast, database))
+                    .hasCauseInstanceOf(StaleTokenException.class);
+            assertThat(amount(database)).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void theProductionClientFinishesItsWorkAndReleasesItsLockOnSigterm() throws Exception {
+        compile("operate/checklist.md", "BillingService").close();
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        ProcessBuilder command = new ProcessBuilder(
+                        java, "-cp", classes + System.getProperty("path.separator") + CLASS_PATH, "BillingService")
+                .redirectErrorStream(true);
+        command.environment().put("REDIS_URI", server.uri());
+        Process service = command.start();
+        try (Holdfast production =
+                        Holdfast.builder(server.uri()).namespace("production").connect();
+                BufferedReader output = service.inputReader(StandardCharsets.UTF_8)) {
+            List<String> lines = new ArrayList<>();
+            for (String line = output.readLine(); line != null; line = output.readLine()) {
+                lines.add(line);
+                // Process.destroy() would close the output too.
+                if (line.startsWith("billing with")) service.toHandle().destroy();
+            }
+            assertThat(lines).last().isEqualTo("billed");
+            assertThat(server.command("EXISTS", "production:holdfast:{billing}:fence"))
+                    .contains("1");
+            assertThat(production.inspector().isHeld(Subject.lock("billing"))).isFalse();
+        } finally {
+            service.destroyForcibly();
+        }
+    }
+
+    /** Compiles the block that declares this class. Only the address of Redis is changed. */
+    private URLClassLoader compile(String page, String type) throws IOException {
+        String code = block(page, "java", "public class " + type + " ").replace("redis://localhost:6379", server.uri());
+        Path source = Files.writeString(classes.resolve(type + ".java"), code);
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "-proc:none", "-cp", CLASS_PATH, source.toString()))
+                .isZero();
+        return new URLClassLoader(new URL[] {classes.toUri().toURL()});
+    }
+
+    private static String block(String page, String language, String text) throws IOException {
+        return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
+                .matcher(Files.readString(Path.of("../docs", page)))
+                .results()
+                .map(block -> block.group(1))
+                .filter(block -> block.contains(text))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static Method method(ClassLoader loader, String type, String name) throws ClassNotFoundException {
+        return List.of(loader.loadClass(type).getMethods()).stream()
+                .filter(method -> method.getName().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static Connection invoiceOf100() throws IOException, SQLException {
+        Connection database = DriverManager.getConnection("jdbc:h2:mem:");
+        try (Statement statement = database.createStatement()) {
+            statement.execute(block("features/fencing.md", "sql", "CREATE TABLE"));
+            statement.execute("INSERT INTO invoice (id, amount) VALUES (42, 100)");
+        }
+        return database;
+    }
+
+    private static long amount(Connection database) throws SQLException {
+        try (Statement statement = database.createStatement();
+                ResultSet row = statement.executeQuery("SELECT amount FROM invoice")) {
+            assertThat(row.next()).isTrue();
+            return row.getLong(1);
+        }
+    }
+}
