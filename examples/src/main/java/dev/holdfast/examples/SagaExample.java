@@ -7,8 +7,9 @@ import dev.holdfast.saga.SagaRunner;
 import java.io.PrintStream;
 
 /**
- * A trip of three bookings. The hotel is full, so the flight is cancelled again. If the JVM crashed in between, another
- * JVM would continue where it stopped. The only argument is the address of Redis.
+ * A trip of three bookings. The hotel is full, so the flight is cancelled again. The failed step is compensated too,
+ * because a call that fails may still have taken effect. If the JVM crashed in between, another JVM would continue where
+ * it stopped. The only argument is the address of Redis.
  */
 public final class SagaExample {
 
@@ -24,8 +25,8 @@ public final class SagaExample {
                         "flight",
                         (bookings, call) -> bookings + "flight ",
                         (bookings, call) -> out.println("flight cancelled"))
-                .step("hotel", (bookings, call) -> fullyBooked(), Saga.Compensation.none())
-                .step("car", (bookings, call) -> bookings + "car ", Saga.Compensation.none())
+                .step("hotel", (bookings, call) -> fullyBooked(), (bookings, call) -> out.println("hotel cancelled"))
+                .step("car", (bookings, call) -> bookings + "car ", (bookings, call) -> out.println("car cancelled"))
                 .build();
         try (Holdfast holdfast = Holdfast.connect(redis)) {
             SagaRunner<String> trips = SagaRunner.on(holdfast.locks(), holdfast.counters(), trip);

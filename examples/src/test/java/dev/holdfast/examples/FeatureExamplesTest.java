@@ -130,7 +130,7 @@ final class FeatureExamplesTest {
 
     @Test
     void whatWasBookedIsCancelledWhenAStepFails() throws Exception {
-        assertThat(lines(SagaExample::run)).containsExactly("flight cancelled", "Compensated");
+        assertThat(lines(SagaExample::run)).containsExactly("hotel cancelled", "flight cancelled", "Compensated");
     }
 
     @Test
