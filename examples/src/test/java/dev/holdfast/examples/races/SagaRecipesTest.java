@@ -1,0 +1,210 @@
+package dev.holdfast.examples.races;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.holdfast.Holdfast;
+import dev.holdfast.lock.OutcomeUnknownException;
+import dev.holdfast.redis.RedisTransport;
+import dev.holdfast.rig.LocalRedis;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The sagas of {@code docs/features/sagas.md} as printed, under faults, against the service that the edge cases print. */
+@Tag("long")
+@Timeout(120)
+final class SagaRecipesTest {
+
+    /**
+     * A service whose effects go to {@code seen}. A test makes a call fail by overriding {@code perform}, in which {@code
+     * arrive} is the request's arrival at the service.
+     */
+    private static final String SERVICES = """
+            Connection database = DriverManager.getConnection("jdbc:h2:mem:");
+            database.createStatement().execute(BankService.GATE.ddl());
+            database.setAutoCommit(false);
+            class Remote implements Checkout.Service, BankService.Ledger {
+                public void charge(Connection connection, String order, String key) { seen.add(key.replaceAll(".*:", "")); }
+                public void refund(Connection connection, String key) { seen.add(key.replaceAll(".*:", "undo ")); }
+                void arrive(String order, String key) throws SQLException {
+                    BankService.perform(database, this, order, key);
+                    database.commit();
+                }
+                public void perform(String order, String key) throws Exception { arrive(order, key); }
+                public void undo(String actionKey, String key) throws Exception {
+                    for (int delivery = 0; delivery < 2; delivery++) BankService.undo(database, this, actionKey, key);
+                    database.commit();
+                }
+            }
+            List<Runnable> recoveries = new ArrayList<>();
+            ScheduledExecutorService scheduler = new ScheduledThreadPoolExecutor(0) {
+                public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long first, long delay, TimeUnit unit) {
+                    recoveries.add(task);
+                    return null;
+                }
+            };
+            """;
+
+    /** Sells the last unit to {@code orders} through {@code bank}, and reports the outcomes and the stock. */
+    private static final String SALE = """
+            holdfast.counter("stock:4711").initialize(1);
+            var sales = SagaRunner.builder(holdfast.locks(), holdfast.counters(), Sale.saga(holdfast, bank))
+                    .compensation(1, Duration.ofMillis(1)).build();
+            for (String order : orders) seen.add(sales.run(order, new Sale.Cart(order, "")).getClass().getSimpleName());
+            seen.add(holdfast.bounded("stock:4711", 0, 1).get());
+            """;
+
+    private static final String RESERVED_FOR = "Duration.ofMinutes(10)";
+
+    @TempDir
+    Path classes;
+
+    private final LocalRedis redis = LocalRedis.startProcess();
+    private Holdfast holdfast = Holdfast.connect(redis.uri());
+
+    @AfterEach
+    void close() {
+        try (redis) {
+            holdfast.close();
+        }
+    }
+
+    private List<Object> run(String use) throws Exception {
+        return run(use, RESERVED_FOR);
+    }
+
+    private List<Object> run(String use, String reservedFor) throws Exception {
+        return Recipes.run(
+                classes,
+                holdfast,
+                redis,
+                String.join("", Recipes.blocks("features/sagas.md")).replace(RESERVED_FOR, reservedFor)
+                        + Recipes.block("class BankService", "edge-cases/events.md")
+                        + SERVICES
+                        + "try (database) {" + use + "}");
+    }
+
+    @Test
+    void aParcelThatIsAcceptedAfterAllIsRecalledBeforeTheRefund() throws Exception {
+        assertThat(run("""
+                        Remote carrier = new Remote() {
+                            public void perform(String order, String key) throws Exception {
+                                arrive(order, key);
+                                throw new TimeoutException();
+                            }
+                        };
+                        seen.add(new Checkout(holdfast, scheduler, new Remote(), new Remote(), carrier).place("4711").name());
+                        """))
+                .containsExactly("reserve", "charge", "ship", "undo ship", "undo charge", "undo reserve", "CANCELLED");
+    }
+
+    @Test
+    void aChargeThatArrivesAfterItsRefundIsRefused() throws Exception {
+        assertThat(run("""
+                        List<Callable<?>> underWay = new ArrayList<>();
+                        Remote bank = new Remote() {
+                            public void perform(String order, String key) throws Exception {
+                                underWay.add(() -> { arrive(order, key); return "arrived"; });
+                                throw new TimeoutException();
+                            }
+                        };
+                        seen.add(new Checkout(holdfast, scheduler, new Remote(), bank, new Remote()).place("4711").name());
+                        seen.add(underWay.get(0).call());
+                        """)).containsExactly("reserve", "undo reserve", "CANCELLED", "arrived");
+    }
+
+    @Test
+    void anOrderWhoseCompensationKeepsFailingNeedsAnOperator() throws Exception {
+        assertThat(run("""
+                        Remote carrier = new Remote() {
+                            public void perform(String order, String key) throws Exception { throw new TimeoutException(); }
+                            public void undo(String actionKey, String key) throws Exception { throw new TimeoutException(); }
+                        };
+                        seen.add(new Checkout(holdfast, scheduler, new Remote(), new Remote(), carrier).place("4711").name());
+                        """)).containsExactly("reserve", "charge", "NEEDS_OPERATOR");
+    }
+
+    @Test
+    void anOrderIsPendingInAnOutageAndIsThenShippedByRecoveryAndChargedOnce() throws Exception {
+        holdfast.close();
+        holdfast = Holdfast.builder(redis.uri()).patience(Duration.ofSeconds(1)).connect();
+        assertThat(run("""
+                        AtomicBoolean first = new AtomicBoolean(true);
+                        Remote bank = new Remote() {
+                            public void perform(String order, String key) throws Exception {
+                                arrive(order, key);
+                                if (first.getAndSet(false)) redis.command("CONFIG", "SET", "min-replicas-to-write", "1");
+                            }
+                        };
+                        Checkout checkout = new Checkout(holdfast, scheduler, new Remote(), bank, new Remote());
+                        seen.add(checkout.place("4711").name());
+                        redis.command("CONFIG", "SET", "min-replicas-to-write", "0");
+                        org.awaitility.Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> {
+                            recoveries.forEach(Runnable::run);
+                            return seen.contains("ship");
+                        });
+                        seen.add(checkout.place("4711").name());
+                        """)).containsExactly("reserve", "charge", "PENDING", "ship", "CONFIRMED");
+    }
+
+    @Test
+    void theLastUnitReturnsAfterADeclinedCardAndIsSoldOnce() throws Exception {
+        assertThat(run("""
+                        List<String> orders = List.of("declined", "order:1", "too late");
+                        Remote bank = new Remote() {
+                            public void perform(String order, String key) throws Exception {
+                                if (order.equals("declined")) throw new IllegalStateException("declined");
+                                arrive(order, key);
+                            }
+                        };
+                        """ + SALE)).containsExactly("Compensated", "charge", "Completed", "Compensated", 0L);
+    }
+
+    @Test
+    void aSaleWhoseReservationExpiresDuringThePaymentIsRefunded() throws Exception {
+        assertThat(run("""
+                        List<String> orders = List.of("4711");
+                        Remote bank = new Remote() {
+                            public void perform(String order, String key) throws Exception {
+                                arrive(order, key);
+                                org.awaitility.Awaitility.await().until(() -> holdfast.bounded("stock:4711", 0, 1).get() == 1);
+                            }
+                        };
+                        """ + SALE, "BoundedCounter.MIN_LEASE"))
+                .containsExactly("charge", "undo charge", "Compensated", 1L);
+    }
+
+    @Test
+    void aSoldUnitIsNotRefundedIfOnlyTheRepliesToItsCommitAreLost() throws Exception {
+        holdfast.close();
+        holdfast = Holdfast.builder(redis.uri())
+                .patience(Duration.ofSeconds(1))
+                .transport(SagaRecipesTest::losingRepliesToCommits)
+                .connect();
+        assertThat(run("List<String> orders = List.of(\"4711\"); Remote bank = new Remote();" + SALE))
+                .containsExactly("charge", "Stuck", 0L);
+    }
+
+    private static RedisTransport losingRepliesToCommits(RedisTransport transport) {
+        return (RedisTransport) Proxy.newProxyInstance(
+                RedisTransport.class.getClassLoader(), new Class<?>[] {RedisTransport.class}, (proxy, method, args) -> {
+                    Object reply = method.invoke(transport, args);
+                    boolean isCommit = args != null
+                            && Arrays.stream(args)
+                                    .anyMatch(arg -> arg instanceof List<?> words && words.contains("committed"));
+                    if (!isCommit) return reply;
+                    return ((CompletionStage<?>) reply)
+                            .thenCompose(lost ->
+                                    CompletableFuture.failedFuture(new OutcomeUnknownException("no reply", null)));
+                });
+    }
+}
