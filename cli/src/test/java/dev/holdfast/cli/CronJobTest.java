@@ -23,8 +23,8 @@ class CronJobTest {
     Path directory;
 
     private static String field(String name) throws IOException {
-        Matcher field =
-                Pattern.compile("(?m)^ +" + name + ": (.*)$").matcher(Files.readString(Path.of("../docs/jobs.md")));
+        Matcher field = Pattern.compile("(?m)^ +" + name + ": (.*)$")
+                .matcher(Files.readString(Path.of("../docs/integrations/job-schedulers.md")));
         assertThat(field.find()).as(name).isTrue();
         return field.group(1);
     }
