@@ -1,15 +1,18 @@
 package dev.holdfast.examples.spring;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Runs the shell commands under "Check it" in {@code docs/production.md}, as they are printed. */
+/** Gives the manual's commands to a shell, as they are printed. */
 final class ProductionCommands {
 
     private static final String HOLDFAST =
@@ -17,10 +20,29 @@ final class ProductionCommands {
 
     private ProductionCommands() {}
 
-    /** Runs the exports and one subcommand, which must succeed, and returns its output. */
+    /** The arguments that {@code redis-cli} gets when this command is typed behind it in a shell. */
+    static List<String> arguments(Path folder, String command) throws IOException {
+        Process shell = new ProcessBuilder("sh", "-c", "printf '%s\\n' " + command)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .start();
+        List<String> arguments;
+        try (BufferedReader output = shell.inputReader(UTF_8)) {
+            arguments = output.lines().toList();
+        }
+        assertThat(arguments)
+                .as("what a shell leaves of: " + command)
+                .containsExactly(command.replace("'", "").split(" ", -1));
+        return arguments;
+    }
+
+    /**
+     * Runs the exports and one subcommand under "Check it" in {@code docs/operate/production.md}. The subcommand must
+     * succeed. Returns its output.
+     */
     static String run(Path folder, Map<String, String> variables, String subcommand)
             throws IOException, InterruptedException {
-        String page = Files.readString(Path.of("../../docs/production.md"));
+        String page = Files.readString(Path.of("../../docs/operate/production.md"));
         int start = page.indexOf("```sh\n", page.indexOf("## Check it"));
         String script = page.substring(start, page.indexOf("\n```", start))
                 .lines()

@@ -22,7 +22,7 @@ class ProductionPageTest {
                 "src/main/resources/application-production.properties"
             })
     void thePageShowsTheWholeFile(String file) throws IOException {
-        assertThat(Files.readString(Path.of("../../docs/production.md")))
+        assertThat(Files.readString(Path.of("../../docs/operate/production.md")))
                 .containsAnyOf(
                         "```\n" + Files.readString(Path.of(file)) + "```",
                         "```properties\n" + Files.readString(Path.of(file)) + "```");

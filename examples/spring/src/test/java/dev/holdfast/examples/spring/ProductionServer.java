@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
 
-/** A Redis server or a Sentinel, started from the files in {@code production/} as {@code docs/production.md} says. */
+/** A Redis server or a Sentinel, started from the files in {@code production/} as {@code docs/operate/production.md} says. */
 final class ProductionServer implements AutoCloseable {
 
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{(\\w+)}");
@@ -86,7 +86,10 @@ final class ProductionServer implements AutoCloseable {
 
     /** Runs a command as it is typed into {@code redis-cli}, which keeps its connection, and throws if it fails. */
     void type(String line) {
-        List<String> words = List.of(line.split(" "));
+        type(List.of(line.split(" ")));
+    }
+
+    void type(List<String> words) {
         ProtocolKeyword command = new Keyword(words.get(0));
         CommandArgs<String, String> arguments =
                 new CommandArgs<>(StringCodec.UTF8).addValues(words.subList(1, words.size()));

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The files of {@code docs/production.md}, with only their variables filled in. */
+/** The files of {@code docs/operate/production.md}, with only their variables filled in. */
 @Tag("long")
 @Timeout(600)
 class ProductionTest {
@@ -196,7 +196,7 @@ class ProductionTest {
     /** Follows the steps of {@code docs/security.md}. */
     private void renewCertificates(Authority issuer) throws IOException {
         Path certificate = folder.resolve("server.pem");
-        for (String step : steps("**Renewing the certificates of servers and Sentinels**")) {
+        for (String step : steps("### Renewing the certificates of servers and Sentinels")) {
             if (step.startsWith("Replace the certificate and key")) {
                 Files.copy(issuer.certificates("server"), certificate, REPLACE_EXISTING);
                 Files.copy(issuer.key("server"), folder.resolve("server.key"), REPLACE_EXISTING);
@@ -208,7 +208,7 @@ class ProductionTest {
                         return true;
                     });
                 }
-            } else type(step.replace("PATH", certificate.toString()), nodes());
+            } else type(step.replace("PATH", "'" + certificate + "'"), nodes());
         }
     }
 
@@ -224,11 +224,12 @@ class ProductionTest {
     }
 
     /** Runs the Redis commands of a step on those of these nodes that it names. */
-    private void type(String step, List<ProductionServer> nodes) {
+    private void type(String step, List<ProductionServer> nodes) throws IOException {
         for (Matcher command = COMMAND.matcher(step); command.find(); ) {
+            List<String> arguments = ProductionCommands.arguments(folder, command.group(1));
             String only = command.group(2);
             for (ProductionServer node : nodes)
-                if (only == null || only.equals("Sentinel") == sentinels.contains(node)) node.type(command.group(1));
+                if (only == null || only.equals("Sentinel") == sentinels.contains(node)) node.type(arguments);
         }
     }
 
