@@ -5,6 +5,7 @@ import io.micronaut.context.annotation.Bean;
 import io.micronaut.context.annotation.Context;
 import io.micronaut.context.annotation.Factory;
 import io.micronaut.context.annotation.Value;
+import java.time.Duration;
 
 /** One client for the application. */
 @Factory
@@ -13,6 +14,6 @@ public class Redis {
     @Context // connects at startup, not on the event loop of the first request
     @Bean(preDestroy = "close")
     Holdfast holdfast(@Value("${holdfast.uri:`redis://localhost:6379`}") String uri) {
-        return Holdfast.connect(uri);
+        return Holdfast.builder(uri).gracePeriod(Duration.ofSeconds(10)).connect();
     }
 }

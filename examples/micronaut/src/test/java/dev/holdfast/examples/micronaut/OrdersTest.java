@@ -27,7 +27,11 @@ class OrdersTest implements TestPropertyProvider {
 
     @Override
     public Map<String, String> getProperties() {
-        return Map.of("holdfast.uri", redis.uri(), "micronaut.server.host", "127.0.0.1");
+        // Redis has just started, so the first request waits for the grace period.
+        return Map.of(
+                "holdfast.uri", redis.uri(),
+                "micronaut.server.host", "127.0.0.1",
+                "micronaut.http.client.read-timeout", "60s");
     }
 
     @AfterAll
