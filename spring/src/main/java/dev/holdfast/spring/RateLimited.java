@@ -19,6 +19,9 @@ import java.lang.annotation.Target;
  * admits up to 200 calls in the first minute, and 100 a minute under sustained load. To stay within a hard quota, choose a limit and
  * a burst that add up to it, such as {@code limit = 90, burst = 10}.
  *
+ * <p>A deployment may change the limit. Permits in use then stay in use, up to the new burst: see {@link
+ * dev.holdfast.counter.rate.RateLimiter}.
+ *
  * <p>The limit comes before the locks and permits of the same method. The method may be a suspending function of Kotlin, if the
  * application has {@code kotlinx-coroutines-reactor} and {@code kotlin-reflect}.
  */

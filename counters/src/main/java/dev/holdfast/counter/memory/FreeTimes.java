@@ -13,7 +13,24 @@ import java.util.List;
 record FreeTimes(long permits, List<Free> all) {
 
     /** From one time to another. */
-    record Free(Span from, Span to) {}
+    record Free(Span from, Span to) {
+
+        /** Moved within the queue and rounded outwards, as by {@code moved} in {@code rate_queue.lua}. May be empty. */
+        Free moved(long by, long start) {
+            return new Free(
+                    new Span(Math.max(from.micros() + by, start), 0),
+                    new Span(to.micros() + by + (to.rest() > 0 ? 1 : 0), 0));
+        }
+
+        /** The part between two times. May be empty. */
+        Free within(Span start, Span end) {
+            return new Free(later(from, start), earlier(to, end));
+        }
+
+        boolean isEmpty() {
+            return !isLess(from, to);
+        }
+    }
 
     /**
      * Times to be taken together.
@@ -63,6 +80,23 @@ record FreeTimes(long permits, List<Free> all) {
                         .filter(each -> isLess(present, each.to))
                         .map(each -> new Free(later(each.from, present), each.to))
                         .toList());
+    }
+
+    /** Moved with the queue to another pace, whose queue lies between {@code start} and {@code tail}. */
+    FreeTimes moved(long newPermits, long by, long start, Span tail) {
+        return new FreeTimes(
+                newPermits,
+                all.stream()
+                        .map(each -> each.moved(by, start).within(Span.ZERO, tail))
+                        .filter(each -> !each.isEmpty())
+                        .toList());
+    }
+
+    /** What is left of a length of time without these times. */
+    Span deductedFrom(Span length) {
+        Span left = length;
+        for (Free each : all) left = minus(left, minus(each.to, each.from));
+        return left;
     }
 
     /**

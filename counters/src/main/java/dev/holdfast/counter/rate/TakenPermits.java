@@ -39,7 +39,8 @@ public final class TakenPermits {
      * Gives the permits back: the next caller can have them. Sent once; if it fails, the permits come back with time, as
      * if they had been used. After a {@linkplain RateLimiter#reset() reset}, this may free a later caller's permits.
      *
-     * @return false if they have come back already
+     * @return false if they have come back already, or if another rate has been used on the name since; they are then refilled
+     *     with time
      */
     public boolean giveBack() {
         return limiter.steps().await(giveBackOnce());

@@ -4,10 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.counter.Counters;
 import dev.holdfast.counter.contract.ChangedLimitContract;
+import dev.holdfast.counter.contract.RandomLimitChanges;
+import dev.holdfast.counter.rate.Decision;
 import dev.holdfast.counter.rate.RateLimit;
 import dev.holdfast.counter.rate.RateLimiter;
 import dev.holdfast.lock.testing.VirtualTime;
 import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,6 +33,7 @@ class InMemoryChangedLimitTest extends ChangedLimitContract implements InMemory 
         "10/1/20,     8/1/8,          60",
         "10/1/100,    20/1/100,       60",
         "100/60/500,  300/60/300,     1800",
+        "60/60/100,   600/60/100,     60",
         "10/1/10,     16/2/16,        60",
         "10/1/10,     480/60/480,     300",
         "600/60/10,   8/1/8,          60",
@@ -39,14 +47,20 @@ class InMemoryChangedLimitTest extends ChangedLimitContract implements InMemory 
         "1000/3600/1, 800/3600/1,     7200"
     })
     void waitingWorkersGetAtMostBothLimitsAndAreNotStarved(String one, String other, long seconds) {
-        try (Counters client = Counters.builder(new InMemoryCounterStore(time))
-                .time(time)
-                .callbacks(Runnable::run)
-                .build()) {
-            for (int i = 0; i < 32; i++) {
-                work(RateLimiter.on(client, name, limit(one)));
-                work(RateLimiter.on(client, name, limit(other)));
-            }
+        runWorkers(one, other, seconds, Duration.ofDays(1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10/1/10, 8/1/8, 60", "10/1/1, 100/1/20, 60", "7/60/7, 500/3600/500, 3600"})
+    void soDoWorkersThatCancelTheirWaits(String one, String other, long seconds) {
+        runWorkers(one, other, seconds, Duration.ofSeconds(seconds).dividedBy(60));
+    }
+
+    private void runWorkers(String one, String other, long seconds, Duration timeout) {
+        try (Counters client = inVirtualTime()) {
+            for (int i = 0; i < 32; i++)
+                for (String limit : List.of(one, other))
+                    work(() -> RateLimiter.on(client, name, limit(limit)), timeout);
             time.advance(Duration.ofSeconds(seconds));
         }
         long first = refill(limit(one), seconds);
@@ -57,14 +71,46 @@ class InMemoryChangedLimitTest extends ChangedLimitContract implements InMemory 
                         first + second + limit(one).burst() + limit(other).burst());
     }
 
+    @Test
+    void aLimitThatIsRetunedForEachCallStaysEnforced() {
+        Random random = new Random(1);
+        try (Counters client = inVirtualTime()) {
+            for (int i = 0; i < 32; i++)
+                work(
+                        () -> RateLimiter.on(client, name, RateLimit.perSecond(6 + random.nextInt(12))),
+                        Duration.ofDays(1));
+            time.advance(Duration.ofSeconds(100));
+        }
+        assertThat(admitted).isBetween(900L, 1_200L);
+    }
+
+    @Test
+    void noCallWaitsNeedlesslyAndRetryAfterIsTrue() {
+        for (long seed = 0; seed < Long.getLong("holdfast.limits.seeds", 500); seed++) {
+            VirtualTime its = new VirtualTime();
+            new RandomLimitChanges(new InMemoryCounterStore(its).rates(), its, seed).run(80);
+        }
+    }
+
     private static long refill(RateLimit limit, long seconds) {
         return limit.permits() * seconds / limit.period().toSeconds();
     }
 
-    private void work(RateLimiter limiter) {
-        limiter.acquireAsync().thenRun(() -> {
-            admitted++;
-            time.schedule(Duration.ofMillis(20).toNanos(), () -> work(limiter));
+    private Counters inVirtualTime() {
+        return Counters.builder(new InMemoryCounterStore(time))
+                .time(time)
+                .callbacks(Runnable::run)
+                .build();
+    }
+
+    /** Calls again and again until the client is closed, and cancels a wait after the timeout. */
+    private void work(Supplier<RateLimiter> limiter, Duration timeout) {
+        CompletableFuture<Decision> call = limiter.get().acquireAsync().toCompletableFuture();
+        time.schedule(timeout.toNanos(), () -> call.cancel(false));
+        call.whenComplete((decision, failure) -> {
+            if (failure == null) admitted++;
+            if (failure == null || call.isCancelled())
+                time.schedule(Duration.ofMillis(20).toNanos(), () -> work(limiter, timeout));
         });
     }
 }
