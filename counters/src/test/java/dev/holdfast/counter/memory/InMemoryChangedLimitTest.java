@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The contract, and what the workers of two releases get together, in virtual time. */
 class InMemoryChangedLimitTest extends ChangedLimitContract implements InMemory {
@@ -82,6 +83,22 @@ class InMemoryChangedLimitTest extends ChangedLimitContract implements InMemory 
             time.advance(Duration.ofSeconds(100));
         }
         assertThat(admitted).isBetween(900L, 1_200L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 50})
+    void soDoesOneWhoseCallsNeverWait(int callsPerLimit) {
+        Random random = new Random(1);
+        try (Counters client = inVirtualTime()) {
+            for (int i = 0; i < 5_000 / callsPerLimit; i++) {
+                RateLimiter limiter = RateLimiter.on(client, name, RateLimit.perSecond(50 + random.nextInt(101)));
+                for (int call = 0; call < callsPerLimit; call++) {
+                    if (limiter.tryAcquire().admitted()) admitted++;
+                    time.advance(Duration.ofMillis(2));
+                }
+            }
+        }
+        assertThat(admitted).as("in 10 s").isBetween(900L, 150 + 1_500L);
     }
 
     @Test
