@@ -3,10 +3,13 @@ package dev.holdfast.examples.spring;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.holdfast.Holdfast;
+import dev.holdfast.counter.CounterOptions;
 import dev.holdfast.examples.spring.ProductionInstance.Upload;
+import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.redis.Credentials;
 import dev.holdfast.redis.testing.Authority;
@@ -56,7 +59,8 @@ class ProductionTest {
     @TempDir
     Path folder;
 
-    private void start(Authority... alsoTrusted) throws IOException {
+    /** Starts the primary and its replicas, without Sentinels. */
+    private Authority startServers(Authority... alsoTrusted) throws IOException {
         Authority authority = new Authority(folder);
         for (Authority other : alsoTrusted)
             Files.write(authority.certificates("ca"), Files.readAllBytes(other.certificates("ca")), APPEND);
@@ -67,6 +71,11 @@ class ProductionTest {
         for (int i = 0; i < 2; i++)
             replicas.add(opened(new ProductionServer(folder, authority, variables, "redis.conf", "replica.conf")));
         until(() -> primary.info().contains("connected_slaves:2"));
+        return authority;
+    }
+
+    private void start(Authority... alsoTrusted) throws IOException {
+        Authority authority = startServers(alsoTrusted);
         for (int i = 0; i < 3; i++)
             sentinels.add(opened(new ProductionServer(folder, authority, variables, "sentinel.conf")));
         for (ProductionServer replica : replicas) until(() -> replica.info().contains("master_link_status:up"));
@@ -162,11 +171,42 @@ class ProductionTest {
                 .containsValue(newPassword("replica"));
     }
 
+    /** Redis 7.0 replays a script's writes with the permissions of the user {@code default}, and drops them without. */
+    @Test
+    void theWritesOfScriptsSurviveARestartFromTheAppendOnlyFile() throws Exception {
+        startServers();
+        until(() -> primary.info().contains("min_slaves_good_slaves:2"));
+        String uri = "rediss://shop:" + oldPassword("shop") + "@localhost:" + primary.port;
+        try (Holdfast shop = connect(Holdfast.builder(uri))) {
+            // A released lock that stays taken, so that no holder can write it again.
+            shop.lock("import:" + SUPPLIER, LeaseOptions.defaults().withMinimumHold(Duration.ofHours(1)))
+                    .acquire()
+                    .release();
+            shop.counter("invoices", CounterOptions.defaults().withExactlyOnce(true))
+                    .add(3);
+        }
+        until(() -> primary.info().contains("aof_buffer_length:0"));
+
+        primary.restart();
+
+        until(() -> primary.info().contains("min_slaves_good_slaves:2"));
+        try (Holdfast shop = connect(Holdfast.builder(uri))) {
+            assertThat(shop.counter("invoices").get()).as("the counter").isEqualTo(3);
+            assertThat(shop.lock("import:" + SUPPLIER).tryAcquire()).isEmpty();
+        }
+        assertThat(primary.accepts("default", "any-password")).isFalse();
+        assertThatThrownBy(() -> connect(Holdfast.builder("rediss://localhost:" + primary.port)))
+                .hasStackTraceContaining("NOAUTH");
+    }
+
     private Holdfast connect(Supplier<Credentials> credentials) {
-        return Holdfast.builder("rediss-sentinel://" + variables.get("SENTINELS") + "/0#shop")
+        return connect(Holdfast.builder("rediss-sentinel://" + variables.get("SENTINELS") + "/0#shop")
                 .credentials(credentials)
-                .sentinelCredentials(credentials)
-                .trustedCertificates(folder.resolve("ca.pem"))
+                .sentinelCredentials(credentials));
+    }
+
+    private Holdfast connect(Holdfast.Builder builder) {
+        return builder.trustedCertificates(folder.resolve("ca.pem"))
                 .clientCertificate(folder.resolve("client.pem"), folder.resolve("client.key"))
                 .namespace("production")
                 .connect();
