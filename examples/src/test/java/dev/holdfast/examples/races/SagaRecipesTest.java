@@ -33,11 +33,23 @@ final class SagaRecipesTest {
             database.createStatement().execute(BankService.GATE.ddl());
             database.setAutoCommit(false);
             class Remote implements Checkout.Service, BankService.Ledger {
-                public void charge(Connection connection, String order, String key) { seen.add(key.replaceAll(".*:", "")); }
-                public void refund(Connection connection, String key) { seen.add(key.replaceAll(".*:", "undo ")); }
+                final Set<String> charged = new HashSet<>();
+                public void charge(Connection connection, String order, String key) {
+                    charged.add(key);
+                    seen.add(key.replaceAll(".*:", ""));
+                }
+                public void refund(Connection connection, String key) {
+                    charged.remove(key);
+                    seen.add(key.replaceAll(".*:", "undo "));
+                }
+                public boolean isCharged(Connection connection, String key) { return charged.contains(key); }
                 void arrive(String order, String key) throws SQLException {
-                    BankService.perform(database, this, order, key);
-                    database.commit();
+                    try {
+                        BankService.perform(database, this, order, key);
+                        database.commit();
+                    } finally {
+                        database.rollback();
+                    }
                 }
                 public void perform(String order, String key) throws Exception { arrive(order, key); }
                 public void undo(String actionKey, String key) throws Exception {
@@ -45,6 +57,11 @@ final class SagaRecipesTest {
                     database.commit();
                 }
             }
+            Map<String, Checkout.Status> statuses = new HashMap<>();
+            Checkout.Orders orders = new Checkout.Orders() {
+                public Optional<Checkout.Status> status(String order) { return Optional.ofNullable(statuses.get(order)); }
+                public void save(String order, Checkout.Status status) { statuses.put(order, status); }
+            };
             List<Runnable> recoveries = new ArrayList<>();
             ScheduledExecutorService scheduler = new ScheduledThreadPoolExecutor(0) {
                 public ScheduledFuture<?> scheduleWithFixedDelay(Runnable task, long first, long delay, TimeUnit unit) {
@@ -54,14 +71,20 @@ final class SagaRecipesTest {
             };
             """;
 
-    /** Sells the last unit to {@code orders} through {@code bank}, and reports the outcomes and the stock. */
-    private static final String SALE = """
+    /** Declares {@code sales}, which sells the last unit through {@code bank} and {@code carrier}. */
+    private static final String SALES = """
             holdfast.counter("stock:4711").initialize(1);
-            var sales = SagaRunner.builder(holdfast.locks(), holdfast.counters(), Sale.saga(holdfast, bank))
+            var sales = SagaRunner.builder(holdfast.locks(), holdfast.counters(), Sale.saga(holdfast, bank, carrier))
                     .compensation(1, Duration.ofMillis(1)).build();
-            for (String order : orders) seen.add(sales.run(order, new Sale.Cart(order, "")).getClass().getSimpleName());
-            seen.add(holdfast.bounded("stock:4711", 0, 1).get());
             """;
+
+    /** Runs a sale for each of {@code ids}, and reports the outcomes and the stock. */
+    private static final String SELL = """
+            for (String id : ids) seen.add(sales.run(id, new Sale.Cart(id, "")).getClass().getSimpleName());
+            seen.add(holdfast.bounded("stock:4711", 0, Long.MAX_VALUE).get());
+            """;
+
+    private static final String SALE = SALES + SELL;
 
     private static final String RESERVED_FOR = "Duration.ofMinutes(10)";
 
@@ -102,7 +125,7 @@ final class SagaRecipesTest {
                                 throw new TimeoutException();
                             }
                         };
-                        seen.add(new Checkout(holdfast, scheduler, new Remote(), new Remote(), carrier).place("4711").name());
+                        seen.add(new Checkout(holdfast, scheduler, orders, new Remote(), new Remote(), carrier).place("4711").name());
                         """))
                 .containsExactly("reserve", "charge", "ship", "undo ship", "undo charge", "undo reserve", "CANCELLED");
     }
@@ -117,9 +140,9 @@ final class SagaRecipesTest {
                                 throw new TimeoutException();
                             }
                         };
-                        seen.add(new Checkout(holdfast, scheduler, new Remote(), bank, new Remote()).place("4711").name());
-                        seen.add(underWay.get(0).call());
-                        """)).containsExactly("reserve", "undo reserve", "CANCELLED", "arrived");
+                        seen.add(new Checkout(holdfast, scheduler, orders, new Remote(), bank, new Remote()).place("4711").name());
+                        try { seen.add(underWay.get(0).call()); } catch (IllegalStateException e) { seen.add("refused"); }
+                        """)).containsExactly("reserve", "undo reserve", "CANCELLED", "refused");
     }
 
     @Test
@@ -129,7 +152,7 @@ final class SagaRecipesTest {
                             public void perform(String order, String key) throws Exception { throw new TimeoutException(); }
                             public void undo(String actionKey, String key) throws Exception { throw new TimeoutException(); }
                         };
-                        seen.add(new Checkout(holdfast, scheduler, new Remote(), new Remote(), carrier).place("4711").name());
+                        seen.add(new Checkout(holdfast, scheduler, orders, new Remote(), new Remote(), carrier).place("4711").name());
                         """)).containsExactly("reserve", "charge", "NEEDS_OPERATOR");
     }
 
@@ -145,7 +168,7 @@ final class SagaRecipesTest {
                                 if (first.getAndSet(false)) redis.command("CONFIG", "SET", "min-replicas-to-write", "1");
                             }
                         };
-                        Checkout checkout = new Checkout(holdfast, scheduler, new Remote(), bank, new Remote());
+                        Checkout checkout = new Checkout(holdfast, scheduler, orders, new Remote(), bank, new Remote());
                         seen.add(checkout.place("4711").name());
                         redis.command("CONFIG", "SET", "min-replicas-to-write", "0");
                         org.awaitility.Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> {
@@ -159,20 +182,22 @@ final class SagaRecipesTest {
     @Test
     void theLastUnitReturnsAfterADeclinedCardAndIsSoldOnce() throws Exception {
         assertThat(run("""
-                        List<String> orders = List.of("declined", "order:1", "too late");
+                        List<String> ids = List.of("declined", "order:1", "too late");
+                        Remote carrier = new Remote();
                         Remote bank = new Remote() {
                             public void perform(String order, String key) throws Exception {
                                 if (order.equals("declined")) throw new IllegalStateException("declined");
                                 arrive(order, key);
                             }
                         };
-                        """ + SALE)).containsExactly("Compensated", "charge", "Completed", "Compensated", 0L);
+                        """ + SALE)).containsExactly("Compensated", "charge", "ship", "Completed", "Compensated", 0L);
     }
 
     @Test
     void aSaleWhoseReservationExpiresDuringThePaymentIsRefunded() throws Exception {
         assertThat(run("""
-                        List<String> orders = List.of("4711");
+                        List<String> ids = List.of("4711");
+                        Remote carrier = new Remote();
                         Remote bank = new Remote() {
                             public void perform(String order, String key) throws Exception {
                                 arrive(order, key);
@@ -184,14 +209,105 @@ final class SagaRecipesTest {
     }
 
     @Test
-    void aSoldUnitIsNotRefundedIfOnlyTheRepliesToItsCommitAreLost() throws Exception {
+    void aUnitIsRefundedAndReturnsOnceIfOnlyTheRepliesToItsCommitAreLost() throws Exception {
         holdfast.close();
         holdfast = Holdfast.builder(redis.uri())
                 .patience(Duration.ofSeconds(1))
                 .transport(SagaRecipesTest::losingRepliesToCommits)
                 .connect();
-        assertThat(run("List<String> orders = List.of(\"4711\"); Remote bank = new Remote();" + SALE))
-                .containsExactly("charge", "Stuck", 0L);
+        assertThat(run("var ids = List.of(\"4711\"); Remote bank = new Remote(), carrier = new Remote();" + SALE))
+                .containsExactly("charge", "undo charge", "Compensated", 1L);
+    }
+
+    @Test
+    void aCommittedUnitReturnsOnceIfItsParcelIsRecalled() throws Exception {
+        assertThat(run("""
+                        List<String> ids = List.of("4711");
+                        Remote bank = new Remote(), carrier = new Remote() {
+                            public void perform(String order, String key) throws Exception {
+                                arrive(order, key);
+                                throw new TimeoutException();
+                            }
+                        };
+                        """ + SALE)).containsExactly("charge", "ship", "undo ship", "undo charge", "Compensated", 1L);
+    }
+
+    @Test
+    void theUnitOfAParcelThatCannotBeRecalledIsNotSoldAgain() throws Exception {
+        assertThat(run("""
+                        List<String> ids = List.of("4711", "next");
+                        Remote bank = new Remote(), carrier = new Remote() {
+                            public void perform(String order, String key) throws Exception {
+                                arrive(order, key);
+                                throw new TimeoutException();
+                            }
+                            public void undo(String actionKey, String key) throws Exception { throw new TimeoutException(); }
+                        };
+                        """ + SALES + """
+                        // Ends the reservation as its expiry would, unless it is committed.
+                        String reservation = sales.run("4711", new Sale.Cart("4711", "")).context().reservationId();
+                        holdfast.bounded("stock:4711", 0, Long.MAX_VALUE).reservation(reservation).cancel();
+                        """ + SELL)).containsExactly("charge", "ship", "Stuck", "Compensated", 0L);
+    }
+
+    @Test
+    void aDeclinedOrderThatRunsAgainAfterTheRetentionIsNotShipped() throws Exception {
+        assertThat(run("""
+                        AtomicInteger charges = new AtomicInteger();
+                        Remote carrier = new Remote(), bank = new Remote() {
+                            public void perform(String order, String key) throws Exception {
+                                if (charges.incrementAndGet() == 1) throw new IllegalStateException("declined");
+                                arrive(order, key);
+                            }
+                        };
+                        """ + SALES.replace(".build()", ".retention(Duration.ofMillis(500)).build()") + """
+                        var last = org.awaitility.Awaitility.await().pollInSameThread().atMost(Duration.ofMinutes(1))
+                                .until(() -> sales.run("4711", new Sale.Cart("4711", "")), outcome -> charges.get() > 1);
+                        seen.add(last.getClass().getSimpleName());
+                        seen.add(holdfast.bounded("stock:4711", 0, Long.MAX_VALUE).get());
+                        """))
+                .containsExactly("Compensated", 1L);
+    }
+
+    @Test
+    void aStuckOrderThatIsRefundedByHandAndForgottenIsNotShippedEvenWithoutItsStatus() throws Exception {
+        assertThat(run("""
+                        AtomicBoolean down = new AtomicBoolean(true);
+                        Remote bank = new Remote(), carrier = new Remote() {
+                            public void perform(String order, String key) throws Exception {
+                                if (down.get()) throw new TimeoutException();
+                                arrive(order, key);
+                            }
+                            public void undo(String actionKey, String key) throws Exception { throw new TimeoutException(); }
+                        };
+                        List<String> ids = List.of("4711");
+                        """ + SALES + "sales.run(\"4711\", new Sale.Cart(\"4711\", \"\"));" + """
+                        bank.refund(database, "sale:4711:charge");
+                        holdfast.bounded("stock:4711", 0, Long.MAX_VALUE).tryAdd(1);
+                        seen.add(sales.forget("4711"));
+                        down.set(false);
+                        """ + SELL))
+                .startsWith("charge", "undo charge", true)
+                .doesNotContain("ship")
+                .endsWith("Compensated", 1L);
+    }
+
+    @Test
+    void aConfirmedOrderIsNotRefundedIfItIsPlacedAgainAfterItsOutcomeIsGone() throws Exception {
+        assertThat(run("""
+                        AtomicBoolean down = new AtomicBoolean();
+                        Remote bank = new Remote() {
+                            public void perform(String order, String key) throws Exception {
+                                if (down.get()) throw new TimeoutException();
+                                arrive(order, key);
+                            }
+                        };
+                        Checkout checkout = new Checkout(holdfast, scheduler, orders, new Remote(), bank, new Remote());
+                        seen.add(checkout.place("4711").name());
+                        seen.add(checkout.runner.forget("4711"));
+                        down.set(true);
+                        seen.add(checkout.place("4711").name());
+                        """)).containsExactly("reserve", "charge", "ship", "CONFIRMED", true, "CONFIRMED");
     }
 
     private static RedisTransport losingRepliesToCommits(RedisTransport transport) {
