@@ -51,8 +51,11 @@ final class MetricsPage {
                     .tracer(LockObservations.on(observations)) // spans, if wanted
                     .connect();
             LeaderElection.builder(lock).listener(meters.election(lock.name()));
-            RedisFenceGate.over(holdfast.transport()).telling(meters.fence("redis"));
+            RedisFenceGate gate = RedisFenceGate.over(holdfast.transport()).telling(meters.fence("redis"));
             ```
+
+            A fence gate reports to the meters only if you use the gate that `telling` returns. `JdbcFenceGate` and `InMemoryFenceGate` have that method
+            too. The argument of `fence` becomes the tag `gate`.
 
             Each call of `listener` adds a listener. Clients that share a registry must share one `LockMeters`. A second `LockMeters` on the same
             registry logs a warning, and so does a `MeterFilter` that merges gauges. A meter adds about a microsecond to each call. If the registry throws,
@@ -64,7 +67,8 @@ final class MetricsPage {
             - **`group`** keeps the number of time series small. Name your locks `type:id`: both `order:42` and `lock:order:42` are reported as the
               group `order`. The prefix `locks:`, ShedLock's prefix and the key of a Spring Integration lock registry are skipped like `lock:`. Up to half
               of the groups can come from names with a skipped prefix. A segment with `@`, such as a mail address, never becomes a group.
-              `MeterOptions.withTagger` replaces these rules.
+              `MeterOptions.withTagger` replaces these rules. For example, `withTagger(NameTagger.beforeColon())` groups names by the text before their
+              first colon.
             - **A name without a colon becomes a group of its own**, so prefer `user:alice` to `user-alice`. Beyond %1$d groups (`withMostGroups`), new
               groups are reported as `%2$s`, which is logged once. By default, names with a digit, like `order-42` or a UUID, get only 20 of the groups.
             - **Timers** publish a maximum and twelve buckets from 100 µs to 30 s. Waits and holds also have 60, 120, 300 and 1 000 s.

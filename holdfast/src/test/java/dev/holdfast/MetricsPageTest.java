@@ -42,7 +42,7 @@ class MetricsPageTest {
                 .tracer(LockObservations.on(observations)) // spans, if wanted
                 .connect();
         LeaderElection.builder(lock).listener(meters.election(lock.name()));
-        RedisFenceGate.over(holdfast.transport()).telling(meters.fence("redis"));
+        RedisFenceGate gate = RedisFenceGate.over(holdfast.transport()).telling(meters.fence("redis"));
     }
 
     @Test

@@ -25,15 +25,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example of {@code docs/operate/outages.md}, as printed, tells an outage from a busy lock. */
+/** The handler of {@code docs/features/locks.md}, as printed, tells an outage from a busy lock. */
 @Timeout(120)
 @Tag("long")
 class OutageRecipeTest {
 
-    private static final Pattern EXAMPLE = Pattern.compile("## Example\n.*?```java\n(.*?)```", Pattern.DOTALL);
+    private static final Pattern EXAMPLE =
+            Pattern.compile("## When Redis is down\n.*?```java\n(.*?)```", Pattern.DOTALL);
 
     private static URLClassLoader loader;
-    private static Method send;
+    private static Method handle;
 
     private final RedisServer server = RedisServer.start();
     private final Holdfast holdfast =
@@ -42,15 +43,15 @@ class OutageRecipeTest {
 
     @BeforeAll
     static void compile(@TempDir Path folder) throws IOException, ReflectiveOperationException {
-        Matcher example = EXAMPLE.matcher(Files.readString(Path.of("../docs/operate/outages.md")));
+        Matcher example = EXAMPLE.matcher(Files.readString(Path.of("../docs/features/locks.md")));
         assertThat(example.find()).isTrue();
-        String source = Files.writeString(folder.resolve("Invoices.java"), example.group(1))
+        String source = Files.writeString(folder.resolve("InvoiceHandler.java"), example.group(1))
                 .toString();
         String classPath = System.getProperty("java.class.path");
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", "-cp", classPath, source))
                 .isZero();
         loader = new URLClassLoader(new URL[] {folder.toUri().toURL()}, OutageRecipeTest.class.getClassLoader());
-        send = loader.loadClass("Invoices").getMethod("send", Holdfast.class, long.class, Runnable.class);
+        handle = loader.loadClass("InvoiceHandler").getMethod("handle", Holdfast.class, long.class, Runnable.class);
     }
 
     @AfterAll
@@ -65,7 +66,7 @@ class OutageRecipeTest {
     }
 
     private Object status(Runnable work) throws ReflectiveOperationException {
-        return send.invoke(null, holdfast, 42L, work);
+        return handle.invoke(null, holdfast, 42L, work);
     }
 
     private boolean isFree() {
