@@ -143,6 +143,7 @@ class SecretsTest {
                 .credentials(() -> new Credentials("clerk", PASSWORD + "x"))
                 .connect());
         SecurityPage.allow(server, "deaf", PASSWORD, List.of("counters"));
+        server.command("ACL", "SETUSER", "deaf", "resetchannels");
         tell(() -> Holdfast.connect(server.uri("deaf", PASSWORD)));
     }
 

@@ -211,8 +211,9 @@ class DoctorTest {
         assertThat(missing)
                 .isNotEmpty()
                 .allMatch(each -> each.get("check").getAsString().equals("rights"));
-        assertThat(missing.get(0).get("remedy").getAsString())
-                .contains("+publish", "~holdfast:{*}:lock", "&holdfast:client:*")
+        assertThat(missing.get(0).get("remedy").getAsString()).isEqualTo("ACL SETUSER poor &holdfast:client:*");
+        assertThat(missing.get(1).get("remedy").getAsString())
+                .contains("+publish", "~holdfast:{*}:lock")
                 .doesNotContain("+get ", "{*}:count");
         for (JsonObject each : missing)
             assertThat(server.command(each.get("remedy").getAsString().split(" ")))

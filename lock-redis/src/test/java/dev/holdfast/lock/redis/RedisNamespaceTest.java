@@ -75,7 +75,7 @@ class RedisNamespaceTest {
     @Test
     @DisplayName("one key pattern and one channel pattern allow everything in a namespace, and nothing" + " elsewhere")
     void oneKeyPatternAndOneChannelPatternCoverANamespace() {
-        SecurityPage.allow(server, "all-staged", "secret", List.of());
+        SecurityPage.allow(server, "all-staged", "secret", List.of(), "staging:");
         List<String> words =
                 new ArrayList<>(List.of("ACL", "SETUSER", "all-staged", "~staging:holdfast:*", "&staging:holdfast:*"));
         SecurityPage.features().stream()

@@ -53,6 +53,7 @@ public final class SecurityPage {
         List<String> words = new ArrayList<>(List.of("ACL", "SETUSER", user));
         rights(EVERYBODY).stream()
                 .map(word -> word.equals(">PASSWORD") ? ">" + password : word)
+                .map(word -> word.replaceFirst("^&", "&" + namespace))
                 .forEach(words::add);
         features.stream()
                 .flatMap(feature -> rights(feature).stream())
@@ -62,11 +63,9 @@ public final class SecurityPage {
         if (!reply.equals("OK")) throw new IllegalStateException(words + ": " + reply);
     }
 
-    /** The commands that a feature's line permits for its scripts, in addition to those for its channels. */
+    /** The commands that a feature's line permits for its scripts. */
     public static SortedSet<String> commands(String feature) {
-        SortedSet<String> commands = starting("+", rights(feature));
-        if (!starting("&", rights(feature)).isEmpty()) commands.removeAll(List.of("subscribe", "unsubscribe"));
-        return commands;
+        return starting("+", rights(feature));
     }
 
     /** The key patterns that a feature's line permits. */
