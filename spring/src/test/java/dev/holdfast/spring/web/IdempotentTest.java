@@ -265,6 +265,7 @@ class IdempotentTest {
                 "/recorded/mono?checked=true",
                 "/booked",
                 "/booked-mono",
+                "/timed-out-booking",
                 "/booked-twice",
                 "/booked-twice-mono"
             })
@@ -272,6 +273,13 @@ class IdempotentTest {
         assertThat(post(path, "").statusCode()).isEqualTo(500);
         assertProblem(post(path, ""), 500);
         assertThat(runs()).isEqualTo(1);
+    }
+
+    @Test
+    void aTimedOutReadLeavesTheKeyFree() throws Exception {
+        for (int i = 0; i < 2; i++)
+            assertThat(post("/timed-out-read", "").statusCode()).isEqualTo(500);
+        assertThat(runs()).isEqualTo(2);
     }
 
     @ParameterizedTest

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.holdfast.spring.BusyException;
 import dev.holdfast.spring.Idempotent;
+import dev.holdfast.spring.Locked;
 import dev.holdfast.spring.RateLimited;
 import dev.holdfast.spring.RateLimitedException;
 import jakarta.servlet.AsyncContext;
@@ -100,6 +101,7 @@ import org.springframework.web.servlet.config.annotation.InterceptorRegistry;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /** The application of the web tests, on Tomcat or on Netty. Each test counts its own runs, by a name in the path. */
 @Configuration(proxyBeanMethods = false)
@@ -458,6 +460,25 @@ class Shop {
             return Mono.fromSupplier(() -> run(name));
         }
 
+        /** Outlasts its caller's timeout, after its lock is acquired. */
+        @Locked("slow:#{#a0}")
+        @Transactional("reactive")
+        Mono<Long> bookSlowly(String name, Sinks.One<String> begun) {
+            return slowly(name, begun);
+        }
+
+        @Locked("slow:#{#a0}")
+        @Transactional(value = "reactive", readOnly = true)
+        Mono<Long> lookSlowly(String name, Sinks.One<String> begun) {
+            return slowly(name, begun);
+        }
+
+        private static Mono<Long> slowly(String name, Sinks.One<String> begun) {
+            run(name);
+            return Mono.delay(Duration.ofMillis(500))
+                    .doOnSubscribe(timer -> begun.tryEmitValue(name).orThrow());
+        }
+
         @Transactional(value = "reactive", readOnly = true)
         Mono<String> lookMono() {
             return Mono.just("found");
@@ -487,6 +508,20 @@ class Shop {
             return Mono.delay(Duration.ofMillis(1))
                     .then(ledger.bookMono(name))
                     .then(Mono.error(new IllegalStateException("the broker is down")));
+        }
+
+        @PostMapping("/timed-out-booking/{name}")
+        @Idempotent
+        Mono<Long> timeOutBooking(@PathVariable("name") String name) {
+            Sinks.One<String> begun = Sinks.one();
+            return ledger.bookSlowly(name, begun).timeout(begun.asMono());
+        }
+
+        @PostMapping("/timed-out-read/{name}")
+        @Idempotent
+        Mono<Long> timeOutRead(@PathVariable("name") String name) {
+            Sinks.One<String> begun = Sinks.one();
+            return ledger.lookSlowly(name, begun).timeout(begun.asMono());
         }
 
         @PostMapping("/booked-twice/{name}")
