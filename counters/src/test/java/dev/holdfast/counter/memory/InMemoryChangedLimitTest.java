@@ -121,6 +121,7 @@ class InMemoryChangedLimitTest extends ChangedLimitContract implements InMemory 
     }
 
     /** Calls again and again until the client is closed, and cancels a wait after the timeout. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback only counts and schedules.
     private void work(Supplier<RateLimiter> limiter, Duration timeout) {
         CompletableFuture<Decision> call = limiter.get().acquireAsync().toCompletableFuture();
         time.schedule(timeout.toNanos(), () -> call.cancel(false));
