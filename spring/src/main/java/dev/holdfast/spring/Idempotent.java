@@ -29,6 +29,9 @@ import java.lang.annotation.Target;
  * {@code Mono} counts as thrown, and a commit with an unknown outcome as made. So the work must be undone when it throws, as by a
  * rollback. Whatever the method returns is stored, with any status. A client that disconnects stops nothing.
  *
+ * <p>A {@link Locked} or {@link Permits} {@code Mono} that the handler cancels, as with {@code timeout()}, goes on running. It counts as
+ * a commit, unless its method is {@code @Transactional(readOnly = true)}.
+ *
  * <p>A replay is sent after interceptors, Spring Security and the application's before and around advice have admitted the
  * caller. Each application, HTTP method, path, principal and {@linkplain #scope() scope} has keys of its own.
  *

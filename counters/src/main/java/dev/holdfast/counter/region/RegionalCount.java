@@ -32,7 +32,10 @@ public record RegionalCount(long value, Map<String, Part> regions) {
      */
     public record Part(long value, Duration age) {}
 
-    /** {@return the age of the oldest part} Everything that was counted before is included. */
+    /**
+     * {@return the age of the oldest part} Everything that the known regions have counted before is included. A region that was never
+     * heard from has no part, so the age is zero before the first exchange.
+     */
     public Duration age() {
         return regions.values().stream().map(Part::age).max(Duration::compareTo).orElse(Duration.ZERO);
     }

@@ -23,7 +23,7 @@ public interface NameTagger {
     /**
      * Groups names by the part before the first colon; a name without a colon is its own group.
      *
-     * @return the default grouping, without the limits of {@link MeterOptions#defaults()}
+     * @return a grouping that, unlike that of {@link MeterOptions#defaults()}, skips no prefix and has no limits
      */
     static NameTagger beforeColon() {
         return name -> {
