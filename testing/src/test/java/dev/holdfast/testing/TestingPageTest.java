@@ -28,12 +28,12 @@ class TestingPageTest {
     @Test
     void itsExamplesDoWhatItSays() throws Exception {
         String page = PrintedCode.page(PAGE);
-        String[] types = {"Report", "ReportTest", "Shelf", "ShelfTest"};
+        String[] types = {"Report", "ReportTest", "Shelf", "ShelfTest", "Account", "AccountTest"};
         assertThat(page.lines().filter("```java"::equals)).hasSameSizeAs(types);
 
         TestExecutionSummary summary = run(page, types);
 
-        assertThat(summary.getTestsFoundCount()).isEqualTo(6);
+        assertThat(summary.getTestsFoundCount()).isEqualTo(7);
         Matcher message = MESSAGE.matcher(page);
         assertThat(message.find()).isTrue();
         assertThat(summary.getFailures()).singleElement().satisfies(race -> {
@@ -50,6 +50,25 @@ class TestingPageTest {
         String fixed = PrintedCode.page(PAGE).replace(check, "").replace(lock, lock + check);
 
         assertThat(run(fixed, "Shelf", "ShelfTest").getTestsSucceededCount()).isEqualTo(1);
+    }
+
+    @Test
+    void thePausedSearchFailsWithoutTheFenceAndPrintsOptionsThatReplayIt() throws Exception {
+        String unfenced = PrintedCode.page(PAGE).replace("if (fence != token) return false;", "");
+        String found = failureOfAccountTest(unfenced);
+        Matcher hint = Pattern.compile(", or (RaceOptions.*withSeed.*)").matcher(found);
+        assertThat(hint.find()).as(found).isTrue();
+
+        String options = "RaceOptions.defaults().withPause(Duration.ofMinutes(1))";
+        assertThat(unfenced).contains(options);
+        assertThat(failureOfAccountTest(unfenced.replace(options, hint.group(1))))
+                .isEqualTo(found);
+    }
+
+    private String failureOfAccountTest(String page) throws IOException, ClassNotFoundException {
+        TestExecutionSummary summary = run(page, "Account", "AccountTest");
+        assertThat(summary.getFailures()).hasSize(1);
+        return summary.getFailures().get(0).getException().getMessage();
     }
 
     private TestExecutionSummary run(String page, String... types) throws IOException, ClassNotFoundException {
