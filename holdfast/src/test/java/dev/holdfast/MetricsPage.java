@@ -32,7 +32,8 @@ final class MetricsPage {
             ## Setup
 
             Micrometer is an optional dependency. The [Spring Boot starter](spring/setup.md) registers the meters automatically. Otherwise, add
-            `io.micrometer:micrometer-core` and a registry, and register the meters you need:
+            `io.micrometer:micrometer-core` and a registry, and register the meters you need. Here `registry` is your `MeterRegistry`,
+            `observations` is your `ObservationRegistry`, and `lock` is the lock of an election:
 
             ```java
             import dev.holdfast.Holdfast;
@@ -50,12 +51,13 @@ final class MetricsPage {
                     .transport(transport -> MeteredTransport.around(transport, registry))
                     .tracer(LockObservations.on(observations)) // spans, if wanted
                     .connect();
-            LeaderElection.builder(lock).listener(meters.election(lock.name()));
+            LeaderElection.Builder election = LeaderElection.builder(lock).listener(meters.election(lock.name()));
             RedisFenceGate gate = RedisFenceGate.over(holdfast.transport()).telling(meters.fence("redis"));
             ```
 
             A fence gate reports to the meters only if you use the gate that `telling` returns. `JdbcFenceGate` and `InMemoryFenceGate` have that method
-            too. The argument of `fence` becomes the tag `gate`.
+            too. The argument of `fence` becomes the tag `gate`. Without such a gate, for example with a `fence` column of your own, the alert
+            `HoldfastStaleWriteRefused` never fires.
 
             Each call of `listener` adds a listener. Clients that share a registry must share one `LockMeters`. A second `LockMeters` on the same
             registry logs a warning, and so does a `MeterFilter` that merges gauges. A meter adds about a microsecond to each call. If the registry throws,
@@ -63,14 +65,18 @@ final class MetricsPage {
 
             ## Tags and types
 
-            - **`kind`** of a lock meter is one of %3$s. A group's meters are registered on its first use.
+            - **`kind`** of a lock meter is one of %3$s.
             - **`group`** keeps the number of time series small. Name your locks `type:id`: both `order:42` and `lock:order:42` are reported as the
-              group `order`. The prefix `locks:`, ShedLock's prefix and the key of a Spring Integration lock registry are skipped like `lock:`. Up to half
-              of the groups can come from names with a skipped prefix. A segment with `@`, such as a mail address, never becomes a group.
+              group `order`. The prefix `locks:`, ShedLock's prefix and the key of a Spring Integration lock registry are skipped like `lock:`. Names with a
+              skipped prefix can create at most half of the groups, and further such names are reported under their prefix, such as `lock`.
+              A segment with `@`, such as a mail address, never becomes a group. The meters of a group are registered when the group is first used.
               `MeterOptions.withTagger` replaces these rules. For example, `withTagger(NameTagger.beforeColon())` groups names by the text before their
               first colon.
             - **A name without a colon becomes a group of its own**, so prefer `user:alice` to `user-alice`. Beyond %1$d groups (`withMostGroups`), new
               groups are reported as `%2$s`, which is logged once. By default, names with a digit, like `order-42` or a UUID, get only 20 of the groups.
+            - **`arrival`** is `fresh` for every acquisition of a plain lock that has asked Redis, even if the caller had to poll.
+            - **`cause`** is `revoked` after a force release, and also for a lease that was still held when its client was closed.
+            - A **session** is the record in Redis by which an exactly-once counter recognizes a client's repeated requests.
             - **Timers** publish a maximum and twelve buckets from 100 µs to 30 s. Waits and holds also have 60, 120, 300 and 1 000 s.
               `withObjectives` replaces all of these buckets, and `withPercentileHistogram` adds finer buckets up to 30 s.
             - **Gauges** are computed on each scrape and cover this process only. An `Inspector` shows the holders and waiters of all processes.
@@ -83,7 +89,7 @@ final class MetricsPage {
 
             ## Observations
 
-            Tracing is off by default. To enable it, pass `tracer(LockObservations.on(observationRegistry))` to `Holdfast.builder` or
+            Tracing is off by default. To enable it, pass `tracer(LockObservations.on(observations))` to `Holdfast.builder` or
             `Locks.builder`. Each acquire call becomes a span, and so does each hold. With `LockObservations.withTraceIds`, an `Inspector` shows
             the trace ID of each holder and waiter. Meters that your application derives from observations have the names below.
 

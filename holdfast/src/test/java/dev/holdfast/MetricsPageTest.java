@@ -41,7 +41,7 @@ class MetricsPageTest {
                 .transport(transport -> MeteredTransport.around(transport, registry))
                 .tracer(LockObservations.on(observations)) // spans, if wanted
                 .connect();
-        LeaderElection.builder(lock).listener(meters.election(lock.name()));
+        LeaderElection.Builder election = LeaderElection.builder(lock).listener(meters.election(lock.name()));
         RedisFenceGate gate = RedisFenceGate.over(holdfast.transport()).telling(meters.fence("redis"));
     }
 

@@ -108,10 +108,13 @@ final class LockPagesTest {
             method(loader, "FencedTransaction", "createTable").invoke(null, database);
             Method doubleAmount = method(loader, "FencedTransaction", "doubleAmount");
             doubleAmount.invoke(null, holdfast, database);
+            assertThat(database.getAutoCommit()).isTrue();
+            database.setAutoCommit(false);
             JdbcFenceGate.inDefaultTable().admit(database, "invoice:42", Long.MAX_VALUE);
             database.commit();
             assertThatThrownBy(() -> doubleAmount.invoke(null, holdfast, database))
                     .hasCauseInstanceOf(StaleTokenException.class);
+            assertThat(database.getAutoCommit()).isTrue();
             assertThat(amount(database)).isEqualTo(200);
         }
     }
