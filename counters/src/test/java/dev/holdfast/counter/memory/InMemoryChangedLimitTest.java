@@ -102,6 +102,25 @@ class InMemoryChangedLimitTest extends ChangedLimitContract implements InMemory 
     }
 
     @Test
+    void theExcessOfADowngradeTakesNoFreePermitAwayAndIsForgotten() {
+        try (Counters client = inVirtualTime()) {
+            RateLimiter.on(client, name, limit("10000/3600/10000")).tryAcquire(10_000);
+            RateLimiter downgraded = RateLimiter.on(client, name, limit("100/3600/100"));
+            RateLimiter upgraded = downgraded.withLimit(limit("200/3600/200"));
+            time.advance(Duration.ofSeconds(36));
+            assertThat(downgraded.tryAcquire().admitted()).isTrue();
+            time.advance(Duration.ofMinutes(30));
+            assertThat(List.of(downgraded.availablePermits(), upgraded.availablePermits()))
+                    .containsExactly(50L, 100L);
+            assertThat(downgraded.tryAcquire(40).admitted()).isTrue();
+            assertThat(upgraded.availablePermits()).isEqualTo(10);
+            time.advance(Duration.ofMinutes(30));
+            assertThat(downgraded.tryAcquire(60).admitted()).isTrue();
+            assertThat(upgraded.availablePermits()).isEqualTo(100);
+        }
+    }
+
+    @Test
     void noCallWaitsNeedlesslyAndRetryAfterIsTrue() {
         for (long seed = 0; seed < Long.getLong("holdfast.limits.seeds", 500); seed++) {
             VirtualTime its = new VirtualTime();

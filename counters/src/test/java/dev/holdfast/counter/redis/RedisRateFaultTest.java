@@ -406,7 +406,7 @@ class RedisRateFaultTest extends RealClients {
             returns.add(store.giveBack("r", taken.get(i)).toCompletableFuture());
         assertThat(returns).allMatch(CompletableFuture::join);
         List<String> stored = List.of(server.command("GET", KEY + "-returned").split(" "));
-        assertThat(stored.get(0)).matches("[0-9]+:1:3600000000/3600000000/[0-9]+/0/0");
+        assertThat(stored.get(0)).matches("[0-9]+:1:3600000000/3600000000/[0-9]+/0/0/0");
         assertThat(stored.subList(1, stored.size()))
                 .hasSize(1_000)
                 .isSorted()
