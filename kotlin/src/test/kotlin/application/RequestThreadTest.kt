@@ -16,9 +16,11 @@ import org.junit.jupiter.api.AfterEach
 import org.junit.jupiter.api.Test
 import org.junit.jupiter.api.Timeout
 import org.springframework.context.annotation.AnnotationConfigApplicationContext
+import org.springframework.stereotype.Controller
 import org.springframework.web.bind.annotation.PostMapping
 import org.springframework.web.context.request.RequestAttributes
 import org.springframework.web.context.request.RequestContextHolder
+import org.springframework.web.service.annotation.PostExchange
 import reactor.core.publisher.Mono
 import reactor.core.scheduler.Schedulers
 
@@ -33,7 +35,12 @@ class RequestThreadTest {
         }
     private val api = context.getBean(Api::class.java)
 
+    @Controller
     open class Api {
+        @PostExchange("/exchange")
+        @RateLimited("exchange", limit = 5, burst = 1, waitFor = "1m")
+        open suspend fun exchange(): Thread = Thread.currentThread()
+
         @RateLimited("once", limit = 1, per = "1d") open suspend fun once(): Thread = Thread.currentThread()
 
         @PostMapping("/soon")
@@ -81,6 +88,7 @@ class RequestThreadTest {
     @Test
     fun `a handler keeps that thread through a wait`() {
         repeat(2) { assertThat(handle { api.soon() }).isSameAs(Thread.currentThread()) }
+        repeat(2) { assertThat(handle { api.exchange() }).isSameAs(Thread.currentThread()) }
     }
 
     @Test
