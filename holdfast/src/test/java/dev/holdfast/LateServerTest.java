@@ -17,11 +17,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** An application that starts before its server does. */
 @Timeout(120)
+@Tag("long")
 class LateServerTest {
 
     private final RedisServer server = RedisServer.start();

@@ -12,9 +12,11 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A saga in a child JVM that gets a real SIGTERM. */
+@Tag("long")
 class SagaSigtermTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

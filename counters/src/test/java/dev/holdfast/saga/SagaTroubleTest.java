@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Applications whose contexts the journal rejects, or whose saga definition changes while instances are unfinished. */
 @Timeout(60)
+@Tag("long")
 class SagaTroubleTest {
 
     private final InMemoryLeaseStore leases = new InMemoryLeaseStore();

@@ -14,12 +14,14 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The server's password changes under a running client, whose connection is then closed. */
 @Timeout(120)
+@Tag("long")
 class ChangedPasswordTest {
 
     private static final Script ECHO = Script.of("echo", "return {'ok', ARGV[1]}");

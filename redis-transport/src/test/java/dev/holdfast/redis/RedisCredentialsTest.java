@@ -22,6 +22,7 @@ import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.redisson.Redisson;
@@ -30,6 +31,7 @@ import org.redisson.config.Config;
 
 /** User and password from a supplier, which is called at each connect. */
 @Timeout(60)
+@Tag("long")
 class RedisCredentialsTest {
 
     private static final Script PING = Script.of("ping", "return {redis.call('PING').ok, ARGV[1]}");

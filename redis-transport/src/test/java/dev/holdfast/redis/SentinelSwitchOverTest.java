@@ -18,11 +18,13 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Each client library obeys the failover rule with a real Sentinel. {@code PrimaryTransportTest} has the rule's details. */
 @Timeout(180)
+@Tag("long")
 class SentinelSwitchOverTest {
 
     /** Notes the server's time of the first execution in each field. */

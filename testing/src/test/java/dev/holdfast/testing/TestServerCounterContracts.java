@@ -13,10 +13,12 @@ import dev.holdfast.counter.contract.ReservationContract;
 import dev.holdfast.counter.contract.SequencerContract;
 import dev.holdfast.counter.contract.VersionedValueContract;
 import dev.holdfast.counter.contract.WindowedCounterContract;
+import org.junit.jupiter.api.Tag;
 
 /** The server of the test support does what Redis does: it keeps the same contracts. */
 class TestServerCounterContracts {
 
+    @Tag("long")
     interface OnTestServer extends CounterBinding {
 
         @Override

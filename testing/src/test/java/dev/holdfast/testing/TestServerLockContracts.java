@@ -17,10 +17,12 @@ import dev.holdfast.lock.contract.MultiLockContract;
 import dev.holdfast.lock.contract.ReadWriteContract;
 import dev.holdfast.lock.contract.SemaphoreContract;
 import dev.holdfast.lock.contract.SharedStoreContract;
+import org.junit.jupiter.api.Tag;
 
 /** The server of the test support does what Redis does: it keeps the same contracts. */
 class TestServerLockContracts {
 
+    @Tag("long")
     interface OnTestServer extends Binding {
 
         @Override

@@ -14,12 +14,14 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The contract, and what the workers of two releases get together, in virtual time. */
+@Tag("long")
 class InMemoryChangedLimitTest extends ChangedLimitContract implements InMemory {
 
     private final VirtualTime time = new VirtualTime();

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Network and server faults between a client of a bounded or buffered counter and a real server. */
 @Tag("slow")
+@Tag("long")
 class RedisBoundedFaultTest extends ThroughAProxy {
 
     private static final CounterOptions ONCE = CounterOptions.defaults().withExactlyOnce(true);

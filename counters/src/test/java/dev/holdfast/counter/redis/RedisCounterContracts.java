@@ -22,6 +22,7 @@ class RedisCounterContracts {
 
     static class BufferedCounter extends BufferedCounterContract implements OnRedis {}
 
+    @Tag("long")
     static class ChangedLimit extends ChangedLimitContract implements OnRedis {}
 
     static class ChangedMaximum extends ChangedMaximumContract implements OnRedis {}

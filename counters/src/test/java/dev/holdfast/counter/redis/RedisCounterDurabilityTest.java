@@ -18,11 +18,13 @@ import dev.holdfast.redis.testing.ReplicatedServers;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Changes that wait for replicas. */
 @Timeout(120)
+@Tag("long")
 class RedisCounterDurabilityTest {
 
     private static CounterOptions replicated(Duration timeout) {

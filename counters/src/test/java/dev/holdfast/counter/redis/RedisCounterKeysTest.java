@@ -12,11 +12,13 @@ import java.time.Duration;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The keys that counters leave in the server, read without the library. */
+@Tag("long")
 class RedisCounterKeysTest extends RealClients {
 
     private static final String KEY = "holdfast:{c}:count";

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("slow") // which client library makes no difference
 @Timeout(60)
+@Tag("long")
 class RedisCounterLayoutTest {
 
     private static final String RECORDED = "layout-1.txt";

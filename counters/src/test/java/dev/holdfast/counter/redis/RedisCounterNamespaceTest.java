@@ -11,12 +11,14 @@ import dev.holdfast.redis.testing.RedisServer;
 import dev.holdfast.redis.testing.SecurityPage;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Two environments on one server: no feature uses a key outside its namespace. */
 @Timeout(60)
+@Tag("long")
 class RedisCounterNamespaceTest {
 
     private final RedisServer server = RedisServer.shared();

@@ -23,11 +23,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Blocking calls on workers of the common fork/join pool, where the JDK's own futures run the tasks of others meanwhile. */
 @Timeout(120)
+@Tag("long")
 class RedisCountingWorkersTest extends RealClients {
 
     private final Counters counters = client(SharedRedis.chosen().uri());

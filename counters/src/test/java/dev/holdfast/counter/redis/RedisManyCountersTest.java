@@ -14,11 +14,13 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Additions to many counters at a time, which go together in few commands. */
 @Timeout(120)
+@Tag("long")
 class RedisManyCountersTest extends RealClients {
 
     private static final int MANY = 3_000;

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
  * one keeps, and the other way round.
  */
 @Tag("slow") // which client library makes no difference
+@Tag("long")
 class RedisReleasedClientsTest extends RealClients {
 
     private final RedisServer server = shared();

@@ -7,11 +7,13 @@ import dev.holdfast.counter.spi.RegionStore.Row;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Regions that count, tell each other, and forget, at random: what each of them knows. */
+@Tag("long")
 class KnowledgeTest {
 
     private static final String[] REGIONS = {"africa", "asia", "europe"};

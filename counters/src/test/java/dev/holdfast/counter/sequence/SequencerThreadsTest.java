@@ -26,9 +26,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The threads on which a sequencer works, and how it is closed. */
+@Tag("long")
 class SequencerThreadsTest {
 
     private static final Duration LONG = Duration.ofSeconds(30);

@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A thread that waits for a lock that it holds. */
+@Tag("long")
 class SelfWaitTest {
 
     private final VirtualTime time = new VirtualTime();

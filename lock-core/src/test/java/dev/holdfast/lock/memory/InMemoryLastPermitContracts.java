@@ -11,10 +11,12 @@ import dev.holdfast.lock.contract.LockFairnessContract;
 import dev.holdfast.lock.contract.LockListenerContract;
 import dev.holdfast.lock.contract.LockWaitContract;
 import dev.holdfast.lock.contract.MinimumHoldContract;
+import org.junit.jupiter.api.Tag;
 
 /** The contracts of a lock, applied to the last permit of a semaphore. */
 class InMemoryLastPermitContracts {
 
+    @Tag("long")
     interface LastPermit extends InMemory {
 
         @Override

@@ -13,10 +13,12 @@ import dev.holdfast.lock.contract.LockFairnessContract;
 import dev.holdfast.lock.contract.LockListenerContract;
 import dev.holdfast.lock.contract.LockWaitContract;
 import dev.holdfast.lock.contract.MinimumHoldContract;
+import org.junit.jupiter.api.Tag;
 
 /** The contracts of a lock, applied to the write side of a read/write lock. */
 class InMemoryWriterContracts {
 
+    @Tag("long")
     interface Writer extends InMemory {
 
         @Override

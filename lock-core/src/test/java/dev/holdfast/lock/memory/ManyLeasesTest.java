@@ -24,11 +24,13 @@ import java.util.concurrent.locks.Lock;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** One client with thousands of leases: what it logs, what it keeps in memory, and how many it takes at once. */
 @Timeout(120)
+@Tag("long")
 class ManyLeasesTest {
 
     private static final Duration TTL = LeaseOptions.defaults().duration();

@@ -17,11 +17,13 @@ import dev.holdfast.lock.testing.FaultyStore.Verb;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members count again after a restart or a partition, and a pause of the client is not blamed on them. */
+@Tag("long")
 class QuorumRecoveryTest {
 
     /** The wait between two restarts in docs/operations.md, which {@code holdfast doctor} counts down. */

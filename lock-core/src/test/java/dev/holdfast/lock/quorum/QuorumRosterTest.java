@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients that name different servers, or the same ones in another order, and clients that reach too few of them. */
+@Tag("long")
 class QuorumRosterTest {
 
     /** The last server takes the place of the second one in some lists. */

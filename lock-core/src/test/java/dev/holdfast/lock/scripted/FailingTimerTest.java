@@ -24,11 +24,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The timer's thread gets an error where none is expected, as when memory is short for a moment. */
+@Tag("long")
 class FailingTimerTest {
 
     private static final LeaseOptions TWO_SECONDS = LeaseOptions.defaults().withDuration(Duration.ofSeconds(2));

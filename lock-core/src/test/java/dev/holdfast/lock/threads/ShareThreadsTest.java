@@ -13,8 +13,10 @@ import dev.holdfast.lock.interleaving.Interleaved;
 import dev.holdfast.lock.interleaving.Schedule;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 
 /** Threads that hold a semaphore or a read/write lock together. */
+@Tag("long")
 class ShareThreadsTest {
 
     private static Schedule.Task takes(Server server, DistributedSemaphore semaphore, int permits) {

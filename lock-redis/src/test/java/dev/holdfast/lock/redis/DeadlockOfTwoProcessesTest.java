@@ -17,11 +17,13 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A deadlock of two JVMs, inspected from a third. */
 @Timeout(180)
+@Tag("long")
 class DeadlockOfTwoProcessesTest {
 
     private final String a = "a " + UUID.randomUUID();

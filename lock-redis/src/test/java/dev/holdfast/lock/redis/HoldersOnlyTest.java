@@ -9,9 +9,11 @@ import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.testing.ClientLibrary;
 import dev.holdfast.redis.testing.RedisServer;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An observer of an election asks for the holder every second, however many candidates wait. */
+@Tag("long")
 class HoldersOnlyTest {
 
     private static final Duration LEASE = Duration.ofMinutes(2);

@@ -15,11 +15,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An application module that requires only {@code dev.holdfast.lock.redis} sees the transports, and loads its own script. */
+@Tag("long")
 class ModulePathTest {
 
     private static final String MAIN = """

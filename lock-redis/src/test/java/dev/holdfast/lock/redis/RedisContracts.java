@@ -147,6 +147,7 @@ class RedisContracts {
     static class SemaphoreFault extends SemaphoreFaultContract implements OnRedis {}
 
     @Tag("slow")
+    @Tag("long")
     static class SemaphoreSize extends SemaphoreSizeContract implements OnRedis {}
 
     @Tag("slow")

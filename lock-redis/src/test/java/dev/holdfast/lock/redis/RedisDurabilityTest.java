@@ -22,11 +22,13 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Durable grants on a single server without replicas. */
 @Timeout(120)
+@Tag("long")
 class RedisDurabilityTest {
 
     private static final LeaseOptions LEASE = LeaseOptions.defaults();

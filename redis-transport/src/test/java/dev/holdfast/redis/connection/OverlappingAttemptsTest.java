@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How soon a client finds an address that has moved, and what that costs, in virtual time. */
+@Tag("long")
 class OverlappingAttemptsTest {
 
     private static final long MILLI = Duration.ofMillis(1).toNanos();

@@ -14,9 +14,11 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients behind Sentinels that go idle and wake up, in virtual time. */
+@Tag("long")
 class IdleClientTest {
 
     private final FakeSentinelGroup group = new FakeSentinelGroup();

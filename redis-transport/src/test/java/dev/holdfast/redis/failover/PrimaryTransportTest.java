@@ -23,12 +23,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules behind Sentinels, in virtual time. The poll intervals have a random part, and no assertion depends on it. */
+@Tag("long")
 class PrimaryTransportTest {
 
     private final FakeSentinelGroup group = new FakeSentinelGroup();

@@ -16,6 +16,7 @@ import io.lettuce.core.resource.MappingSocketAddressResolver;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Connects to servers by different forms of addresses. */
 @Timeout(60)
+@Tag("long")
 class AddressesConnectTest {
 
     private static final Script PING = Script.of("ping", "return {redis.call('PING').ok, ARGV[1]}");

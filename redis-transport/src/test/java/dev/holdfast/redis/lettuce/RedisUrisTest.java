@@ -8,11 +8,13 @@ import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.redis.Credentials;
 import dev.holdfast.rig.Ports;
 import io.lettuce.core.RedisURI;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which connections send a password unencrypted. */
+@Tag("long")
 class RedisUrisTest {
 
     @ParameterizedTest

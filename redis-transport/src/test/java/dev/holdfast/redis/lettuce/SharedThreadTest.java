@@ -9,9 +9,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Transports that share one event loop thread. */
+@Tag("long")
 class SharedThreadTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);

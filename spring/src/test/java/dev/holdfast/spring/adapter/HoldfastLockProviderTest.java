@@ -18,9 +18,11 @@ import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What ShedLock asks of each provider, on a real server. Its own tests for providers are not published. */
+@Tag("long")
 class HoldfastLockProviderTest {
 
     private static final Duration LONG = Duration.ofMinutes(5);

@@ -9,8 +9,10 @@ import io.lettuce.core.api.sync.RedisCommands;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 final class DelayProxyTest {
 
     private static final Duration TRIP = Duration.ofMillis(3);

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The whole demo, short: real worker processes, a real Redis, a real kill, a real stop. */
 @Timeout(90)
+@Tag("long")
 final class RunTest {
 
     private static final long LEASE_MILLIS = 2_000;

@@ -19,6 +19,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.redisson.Redisson;
@@ -31,6 +32,7 @@ import org.redisson.config.Config;
 
 /** What {@code docs/reference/migration.md} says is different from Redisson is, on both sides. */
 @Timeout(60)
+@Tag("long")
 final class MigrationDifferencesTest {
 
     private static LocalRedis server;

@@ -29,6 +29,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.provider.redis.spring.RedisLockProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.redisson.Redisson;
@@ -40,6 +41,7 @@ import org.springframework.integration.redis.util.RedisLockRegistry;
 /** Old and new instances side by side, and across a restart, as {@code docs/reference/migration.md} describes. */
 @Timeout(120)
 @SuppressWarnings("try") // some leases are only held
+@Tag("long")
 final class RollingUpgradeTest {
 
     private static final Duration HOUR = Duration.ofHours(1);

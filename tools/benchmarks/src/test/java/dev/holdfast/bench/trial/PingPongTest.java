@@ -8,8 +8,10 @@ import dev.holdfast.rig.LocalRedis;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 final class PingPongTest {
 
     @Test
