@@ -122,6 +122,37 @@ class InMemoryChangedLimitTest extends ChangedLimitContract implements InMemory 
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, 37", "12, 452", "23, 866", "25, 904"})
+    void theExcessOfADowngradeIsRefilledAsTheEarlierLimitWouldHave(int hours, long free) {
+        try (Counters client = inVirtualTime()) {
+            RateLimiter earlier = RateLimiter.on(client, name, limit("1000/86400/1000"));
+            RateLimiter downgraded = earlier.withLimit(limit("100/86400/100"));
+            earlier.tryAcquire(1_000);
+            for (int hour = 0; hour < hours; hour++) {
+                time.advance(Duration.ofHours(1));
+                assertThat(downgraded.tryAcquire(4).admitted()).isTrue();
+            }
+            assertThat(earlier.availablePermits()).isEqualTo(free);
+        }
+    }
+
+    @Test
+    void retuningALimitDoesNotPreserveTheExcessOfADowngrade() {
+        try (Counters client = inVirtualTime()) {
+            RateLimiter earlier = RateLimiter.on(client, name, limit("10000/3600/10000"));
+            earlier.tryAcquire(10_000);
+            for (int i = 0; i < 60; i++) {
+                time.advance(Duration.ofMinutes(10));
+                RateLimiter retuned = earlier.withLimit(limit(i % 2 == 0 ? "100/3600/100" : "110/3600/110"));
+                assertThat(retuned.tryAcquire(retuned.availablePermits()).admitted())
+                        .isTrue();
+            }
+            assertThat(earlier.withLimit(limit("1000/3600/1000")).availablePermits())
+                    .isBetween(850L, 890L);
+        }
+    }
+
     @Test
     void noCallWaitsNeedlesslyAndRetryAfterIsTrue() {
         for (long seed = 0; seed < Long.getLong("holdfast.limits.seeds", 500); seed++) {
