@@ -6,6 +6,7 @@ import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
 
@@ -18,7 +19,7 @@ final class ProcessClock implements TimeSource, Randomness.Seeded {
     private final TestClock clock;
     private final boolean mayPause;
     private final List<Runnable> deferred = new ArrayList<>();
-    private volatile boolean paused;
+    private volatile CompletableFuture<?> resumed = CompletableFuture.completedFuture(true);
 
     /** @param mayPause false for the test itself */
     ProcessClock(TestClock clock, boolean mayPause) {
@@ -52,7 +53,7 @@ final class ProcessClock implements TimeSource, Randomness.Seeded {
             if (open.getAndSet(false)) task.run();
         };
         Subscription scheduled = clock.schedule(delayNanos, () -> {
-            if (paused) deferred.add(once);
+            if (isPaused()) deferred.add(once);
             else once.run();
         });
         return () -> {
@@ -62,9 +63,10 @@ final class ProcessClock implements TimeSource, Randomness.Seeded {
     }
 
     void pause(Duration duration) {
-        paused = true;
+        CompletableFuture<Boolean> end = new CompletableFuture<>();
+        resumed = end;
         clock.schedule(duration.toNanos(), () -> {
-            paused = false;
+            end.complete(true);
             List<Runnable> due = List.copyOf(deferred);
             deferred.clear();
             due.forEach(Runnable::run);
@@ -72,6 +74,11 @@ final class ProcessClock implements TimeSource, Randomness.Seeded {
     }
 
     boolean isPaused() {
-        return paused;
+        return !resumed.isDone();
+    }
+
+    /** Complete unless the process is paused. */
+    CompletableFuture<?> resumed() {
+        return resumed;
     }
 }
