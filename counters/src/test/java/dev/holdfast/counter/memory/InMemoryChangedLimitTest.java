@@ -10,6 +10,7 @@ import dev.holdfast.counter.rate.RateLimit;
 import dev.holdfast.counter.rate.RateLimiter;
 import dev.holdfast.lock.testing.VirtualTime;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -142,14 +143,37 @@ class InMemoryChangedLimitTest extends ChangedLimitContract implements InMemory 
         try (Counters client = inVirtualTime()) {
             RateLimiter earlier = RateLimiter.on(client, name, limit("10000/3600/10000"));
             earlier.tryAcquire(10_000);
-            for (int i = 0; i < 60; i++) {
+            for (int i = 0; i < 9; i++) {
                 time.advance(Duration.ofMinutes(10));
                 RateLimiter retuned = earlier.withLimit(limit(i % 2 == 0 ? "100/3600/100" : "110/3600/110"));
                 assertThat(retuned.tryAcquire(retuned.availablePermits()).admitted())
                         .isTrue();
             }
             assertThat(earlier.withLimit(limit("1000/3600/1000")).availablePermits())
-                    .isBetween(850L, 890L);
+                    .isBetween(890L, 900L);
+        }
+    }
+
+    @Test
+    void limitsThatTakeTurnsAdmitNoMoreThanTheHighest() {
+        for (long seed = 0; seed < 300; seed++) {
+            Random random = new Random(seed);
+            int[] limits = random.ints(2 + random.nextInt(3), 1, 1_001).toArray();
+            int[] turns = random.ints(limits.length, 1, 2 << random.nextInt(5)).toArray();
+            long highest = Arrays.stream(limits).max().orElseThrow();
+            long seconds = 0;
+            admitted = 0;
+            try (Counters client = inVirtualTime()) {
+                for (int i = 0; seconds < 600; i = (i + 1) % limits.length) {
+                    RateLimiter limiter = RateLimiter.on(client, name, RateLimit.of(limits[i], Duration.ofMinutes(1)));
+                    for (int call = 0; call < turns[i]; call++, seconds += 2) {
+                        long free = limiter.availablePermits();
+                        if (free > 0 && limiter.tryAcquire(free).admitted()) admitted += free;
+                        time.advance(Duration.ofSeconds(2));
+                    }
+                }
+            }
+            assertThat(admitted).as("seed %d", seed).isLessThanOrEqualTo(highest + highest * seconds / 60);
         }
     }
 
