@@ -28,8 +28,8 @@ jobs:
           - stage: mutants
             java: 25
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: ${{ matrix.java }}
@@ -39,7 +39,7 @@ jobs:
       - if: matrix.java == 17
         run: sudo apt-get install -y -qq --no-install-recommends redis-server
       - run: .ci/run ${{ matrix.stage }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: failure()
         with:
           name: reports-${{ matrix.stage }}-${{ matrix.java }}
