@@ -97,6 +97,14 @@ final class NameTemplate {
                         + ": write the expression as #{" + variable.group() + "}");
     }
 
+    /** The parameter that a name without any expression has in plain braces, as a request mapping would. */
+    Optional<String> parameterInBraces() {
+        if (text.contains("#{")) return Optional.empty();
+        return parameters().stream()
+                .filter(parameter -> text.contains("{" + parameter + "}"))
+                .min(String::compareTo);
+    }
+
     private void checkVariables(SpelNode node, Set<String> parameters) {
         if (node instanceof VariableReference) {
             String name = node.toStringAST().substring(1);

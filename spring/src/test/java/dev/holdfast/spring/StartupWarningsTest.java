@@ -1,6 +1,7 @@
 package dev.holdfast.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.holdfast.lock.testing.Logs;
 import java.util.List;
@@ -99,5 +100,56 @@ class StartupWarningsTest {
             context.getBean(Consumer.class).accept("text");
             assertThat(logs.warnings()).hasSize(1);
         }
+    }
+
+    static class LikeAMapping {
+        @RateLimited(value = "login:{user}", limit = 1, per = "1h")
+        public void login(String user) {}
+
+        @Locked("order:{id}")
+        public void ship(long id) {}
+
+        @Locked(all = {"account:#{#from}", "account:{to}"})
+        public void transfer(long from, long to) {}
+
+        @Permits(name = "gateway:{tenant}", limit = 2)
+        public void call(String tenant) {}
+    }
+
+    @Test
+    void aParameterInPlainBracesIsLogged() {
+        assertThat(warningsOf(LikeAMapping.class))
+                .satisfiesExactlyInAnyOrder(
+                        each -> assertThat(each).contains("LikeAMapping.login", "'login:{user}'", "#{#user}"),
+                        each -> assertThat(each).contains("LikeAMapping.ship", "'order:{id}'", "#{#id}"),
+                        each -> assertThat(each).contains("LikeAMapping.transfer", "'account:{to}'", "#{#to}"),
+                        each -> assertThat(each).contains("LikeAMapping.call", "'gateway:{tenant}'", "#{#tenant}"));
+    }
+
+    @Test
+    void aParameterInPlainBracesStaysText() {
+        try (AnnotationConfigApplicationContext context = Beans.with(LikeAMapping.class)) {
+            LikeAMapping bean = context.getBean(LikeAMapping.class);
+            bean.login("first");
+            assertThatThrownBy(() -> bean.login("second"))
+                    .isInstanceOf(RateLimitedException.class)
+                    .hasMessageContaining("login:{user}");
+        }
+    }
+
+    static class OtherBraces {
+        @Locked("{orders}:import")
+        public void hashTag(long id) {}
+
+        @Locked("{order}:#{#order}")
+        public void hashTagAndExpression(long order) {}
+
+        @Locked("import:${region:eu}")
+        public void property(String region) {}
+    }
+
+    @Test
+    void hashTagsAndPropertiesAreNotLogged() {
+        assertThat(warningsOf(OtherBraces.class)).isEmpty();
     }
 }
