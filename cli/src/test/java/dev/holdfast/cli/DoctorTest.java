@@ -170,6 +170,38 @@ class DoctorTest {
     }
 
     @Test
+    void findsThatARestartWouldDropTheWritesOfScripts() {
+        try (RedisServer own = RedisServer.start("--appendonly", "yes");
+                CommandProxy older = withVersion(own, "7.2");
+                CommandProxy fixed = withVersion(own, "8.6")) {
+            own.command("ACL", "SETUSER", "admin", "on", ">secret", "~*", "&*", "+@all");
+            own.command("ACL", "SETUSER", "app", "on", ">secret", "~*", "&*", "+@all", "-acl|dryrun");
+            own.command("ACL", "SETUSER", "default", "-@write");
+            assertFinds("persistence", "a restart can lose locks and counts", as("admin", older));
+            assertThat(problems(as("admin", fixed))).isEmpty();
+            assertThat(problems(as("app", older))).as("without ACL DRYRUN").isEmpty();
+
+            String remedy = problems(as("admin", older)).get(0).get("remedy").getAsString();
+            own.command(remedy.replaceFirst(".*(ACL SETUSER [^,]+),.*", "$1").split(" ", -1));
+            assertThat(problems(as("admin", older))).isEmpty();
+        }
+    }
+
+    private static CommandProxy withVersion(RedisServer real, String version) {
+        return CommandProxy.replacingReplies(
+                real, reply -> reply.replaceFirst("redis_version:\\d\\.\\d", "redis_version:" + version));
+    }
+
+    private static String as(String user, CommandProxy proxy) {
+        return proxy.uri().replace("://", "://" + user + ":secret@");
+    }
+
+    @Test
+    void findsThatAUserDoesNotExist() {
+        assertFinds("rights", "has no user shpo", server.uri(), "--user", "shpo");
+    }
+
+    @Test
     void findsThatNoServerRuns() {
         RedisServer gone = RedisServer.start();
         gone.close();
