@@ -26,7 +26,7 @@ final class ScriptHarness {
               if command == 'TIME' then return {string.sub(micros, 1, -7), tostring(string.sub(micros, -6) + 0)} end
               if command == 'PUBSUB' then return {args[2], 1, args[3], string.sub(args[3], -2) == ':c' and 0 or 1} end
               if command == 'PUBLISH' then return table.insert(seen, 'published ' .. table.concat(args, ' ')) end
-              if command == 'PTTL' and string.sub(args[1], -5) == ':lock' then
+              if command == 'PTTL' and (string.find(args[1], ':lock$') or string.find(args[1], '%-fence$')) then
                 return math.ceil(server.call(command, ...) / 300000) * 300000
               end
               return server.call(command, ...)
