@@ -74,6 +74,8 @@ public final class Overview {
             new Row("jvms-4-1ms", "One lock, 3 JVMs of 4 threads, 1 ms holds"),
             new Row("try-other", "Try a lock that another client holds"),
             new Row("try-same", "Try a lock that the same client holds"),
+            new Row("free-permit", "Free permit and release, 1 thread"),
+            new Row("free-permit-16", "Free permit and release, 16 threads, separate semaphores"),
             new Row("semaphore", "Semaphore with 4 permits, 16 threads"),
             new Row("large-semaphore-1ms+", "1 000 permits, 200 threads, 100 ms holds"),
             new Row("large-semaphore-10ms+", "1 000 permits, 200 threads, 100 ms holds"),

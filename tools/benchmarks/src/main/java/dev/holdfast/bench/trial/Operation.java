@@ -59,6 +59,11 @@ public interface Operation {
         return (library, name, thread) -> library.open(use, name);
     }
 
+    /** Uses a name that no other thread uses. */
+    static Operation useOwn(Use use) {
+        return (library, name, thread) -> library.open(use, name + ':' + thread);
+    }
+
     /** Uses any of this number of counters or limiters. */
     static Operation use(Use use, int names) {
         return (library, name, thread) -> {

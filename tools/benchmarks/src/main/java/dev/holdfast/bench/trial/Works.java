@@ -156,7 +156,13 @@ public final class Works {
                 Work.of("semaphore", "Semaphore of 4, 16 threads")
                         .by(Load.of(16, Operation.use(SEMAPHORE)), REDISSON, HOLDFAST, HOLDFAST_REDISSON)
                         .expect(beside(REDISSON).atLeast(15)),
-                serverCost("free-permit", "A free permit and its release", Operation.use(SEMAPHORE)),
+                serverCost("free-permit", "A free permit and its release", Operation.use(SEMAPHORE))
+                        .alsoExpect(beside(REDISSON).atLeast(0.8))
+                        .plan(usual -> usual.sliced(1)),
+                Work.of("free-permit-16", "A free permit and its release, separate semaphores per thread, 16 threads")
+                        .by(Load.of(16, Operation.useOwn(SEMAPHORE)), REDISSON, HOLDFAST)
+                        .expect(beside(REDISSON).atLeast(1.2))
+                        .plan(usual -> usual.sliced(16)),
                 serverCost("free-read-lock", "A free read lock and its release", Operation.use(READ_LOCK)),
                 serverCost("counter-get", "Reading a counter", Operation.use(COUNTER_READ)),
                 largeSemaphore(1),
