@@ -125,8 +125,12 @@
                     <exclude>META-INF/LICENSE.txt</exclude>
                   </excludes>
                 </filter>
+                <!-- These have the same licence file as this module. -->
+                <filter><artifact>dev.holdfast:holdfast-lock-*</artifact><excludes><exclude>META-INF/LICENSE</exclude></excludes></filter>
+                <filter><artifact>dev.holdfast:holdfast-redis-transport</artifact><excludes><exclude>META-INF/LICENSE</exclude></excludes></filter>
+                <filter><artifact>dev.holdfast:holdfast-counters</artifact><excludes><exclude>META-INF/LICENSE</exclude></excludes></filter>
               </filters>
-              <transformers>
+              <transformers combine.self="override">
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>dev.holdfast.cli.Main</mainClass>

@@ -8,7 +8,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A report each hour with the JDK's scheduler alone: the sample in the Javadoc of {@link dev.holdfast.lock.schedule}. */
+/** A report each hour with the JDK's scheduler alone: the sample in the Javadoc of {@code dev.holdfast.lock.schedule}. */
 public final class HourlyReport {
 
     private static final System.Logger LOG = System.getLogger(HourlyReport.class.getName());
