@@ -276,6 +276,13 @@ class IdempotentTest {
     }
 
     @Test
+    void aTimedOutGatewayIsChargedOnce() throws Exception {
+        assertThat(post("/timed-out-charge", "").statusCode()).isEqualTo(500);
+        assertProblem(post("/timed-out-charge", ""), 500);
+        assertThat(runs()).isEqualTo(1);
+    }
+
+    @Test
     void aTimedOutReadLeavesTheKeyFree() throws Exception {
         for (int i = 0; i < 2; i++)
             assertThat(post("/timed-out-read", "").statusCode()).isEqualTo(500);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.holdfast.spring.BusyException;
 import dev.holdfast.spring.Idempotent;
 import dev.holdfast.spring.Locked;
+import dev.holdfast.spring.Permits;
 import dev.holdfast.spring.RateLimited;
 import dev.holdfast.spring.RateLimitedException;
 import jakarta.servlet.AsyncContext;
@@ -473,6 +474,12 @@ class Shop {
             return slowly(name, begun);
         }
 
+        /** A payment gateway has no transaction, so it cannot be told from a lookup. */
+        @Permits(name = "gateway:#{#a0}", limit = 8)
+        Mono<Long> chargeSlowly(String name, Sinks.One<String> begun) {
+            return slowly(name, begun);
+        }
+
         private static Mono<Long> slowly(String name, Sinks.One<String> begun) {
             run(name);
             return Mono.delay(Duration.ofMillis(500))
@@ -515,6 +522,13 @@ class Shop {
         Mono<Long> timeOutBooking(@PathVariable("name") String name) {
             Sinks.One<String> begun = Sinks.one();
             return ledger.bookSlowly(name, begun).timeout(begun.asMono());
+        }
+
+        @PostMapping("/timed-out-charge/{name}")
+        @Idempotent
+        Mono<Long> timeOutCharge(@PathVariable("name") String name) {
+            Sinks.One<String> begun = Sinks.one();
+            return ledger.chargeSlowly(name, begun).timeout(begun.asMono());
         }
 
         @PostMapping("/timed-out-read/{name}")
