@@ -1,6 +1,7 @@
 package dev.holdfast;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.nio.file.FileSystems;
@@ -24,6 +25,8 @@ class PublishingTest {
     private static final Pattern ARTIFACT =
             Pattern.compile("<groupId>dev\\.holdfast</groupId>\\s*<artifactId>([^<]+)</artifactId>");
     private static final Pattern OWN_ARTIFACT = Pattern.compile("</parent>\\s*<artifactId>([^<]+)</artifactId>");
+    private static final Pattern VERSION =
+            Pattern.compile("<artifactId>holdfast[^<]*</artifactId>\\s*<version>([^<]+)<");
     private static final Pattern GLOB = Pattern.compile("\"glob\": \"([^\"]+)\"");
 
     @Test
@@ -36,6 +39,15 @@ class PublishingTest {
         }
         List<String> named = found(ARTIFACT, TOP.resolve("bom/pom.xml"));
         assertThat(named.subList(1, named.size())).as("after the parent").containsExactlyElementsOf(published);
+    }
+
+    /** A clone installs only the root POM's version. Once there are downloads, these files name the last release instead. */
+    @ParameterizedTest
+    @ValueSource(strings = {"README.md", "examples/starter/pom.xml"})
+    void usersWhoInstallFromACloneDependOnItsVersion(String file) throws IOException {
+        assumeThat(Files.readString(TOP.resolve("README.md"))).containsIgnoringWhitespaces("from a clone");
+        assertThat(found(VERSION, TOP.resolve(file)))
+                .containsOnly(found(VERSION, TOP.resolve("pom.xml")).get(0));
     }
 
     @ParameterizedTest
