@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import dev.holdfast.Holdfast;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.Lease;
-import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.PlainLock;
 import dev.holdfast.rig.LocalRedis;
 import dev.holdfast.spring.adapter.HoldfastLockProvider;
@@ -162,18 +161,24 @@ final class RollingUpgradeTest {
                 .hasMessageContaining("512 bytes");
     }
 
-    private static void holdBoth(Holdfast holdfast, Runnable work) throws InterruptedException {
+    private static void holdBoth(Holdfast holdfast, Runnable work) {
         Lock old = redisson.getLock("stock");
+        Lock replacement = holdfast.lock("stock").asJavaLock(); // reentrant, like the old lock
         old.lock();
-        try (LockLease lease = holdfast.lock("stock").acquire()) {
-            work.run();
+        try {
+            replacement.lock();
+            try {
+                work.run();
+            } finally {
+                replacement.unlock();
+            }
         } finally {
             old.unlock();
         }
     }
 
     @Test
-    void whoHoldsBothLocksExcludesOldAndNewInstances() throws InterruptedException {
+    void whoHoldsBothLocksExcludesOldAndNewInstances() {
         Supplier<Boolean> oldInstance = () -> CompletableFuture.supplyAsync(() -> tryLock(redisson.getLock("stock"))
                         .map(release -> {
                             release.run();
