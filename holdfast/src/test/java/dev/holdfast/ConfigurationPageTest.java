@@ -41,7 +41,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/reference/configuration.md} has every option of every exported class, no other, and the defaults the code has. */
+/**
+ * {@code docs/reference/configuration.md}, with the tables of defaults that it links to, has every option of every
+ * exported class, no other, and the defaults the code has.
+ */
 class ConfigurationPageTest {
 
     private static final Path TOP = Path.of("").toAbsolutePath().getParent();
@@ -52,8 +55,10 @@ class ConfigurationPageTest {
     private static final Pattern METHOD = Pattern.compile("^    public (\\S+) (\\w+)\\(");
     private static final Pattern ROW = Pattern.compile("^\\| `([a-z]\\w*)` \\| ([^|]*) \\|");
 
-    /** A type has a section with a row for each option, or one row that lists them. */
-    private static final Pattern HEADING = Pattern.compile("^(?:### |\\| \\[?)`([A-Z][\\w.]+)`");
+    /** A type has a section with a row for each option, one row that lists them, or a link to a feature's table. */
+    private static final Pattern HEADING = Pattern.compile("^(?:### |[-|] \\[?)`([A-Z][\\w.]+)`");
+
+    private static final Pattern LINKED = Pattern.compile("\\[`([\\w.]+)`]\\(\\.\\./([\\w/.-]+)#defaults\\)");
 
     private static final Pattern LISTED = Pattern.compile("`(\\w+)` \\(([^()]*)\\)");
 
@@ -155,6 +160,8 @@ class ConfigurationPageTest {
             Matcher heading = HEADING.matcher(line);
             if (heading.find()) types.put(heading.group(1), rows = new LinkedHashMap<>());
             else if (line.startsWith("#")) rows = new LinkedHashMap<>();
+            Matcher linked = LINKED.matcher(line);
+            if (linked.find()) rows.putAll(featureDefaults(linked.group(1), linked.group(2)));
             Matcher row = ROW.matcher(line);
             if (row.find()) rows.put(row.group(1), row.group(2));
             Matcher listed = LISTED.matcher(line);
@@ -165,6 +172,19 @@ class ConfigurationPageTest {
                 rows.put(option, described(types, same.group(1), option));
         }
         return types;
+    }
+
+    /** Reads the table under "Defaults". Where two types share a table, each option is qualified by its type. */
+    private static Map<String, String> featureDefaults(String type, String page) throws IOException {
+        String text = Files.readString(TOP.resolve("docs").resolve(page));
+        String section = text.split("\n## Defaults\n", 2)[1].split("\n## ", 2)[0];
+        Pattern option = Pattern.compile("`(?:" + Pattern.quote(type + ".") + ")?([a-z]\\w*)[`(]");
+        Map<String, String> defaults = new LinkedHashMap<>();
+        for (String row : section.lines().filter(line -> line.startsWith("| `")).toList()) {
+            String[] cells = row.split(" \\| ", 3);
+            option.matcher(cells[0]).results().forEach(name -> defaults.put(name.group(1), cells[1]));
+        }
+        return defaults;
     }
 
     private static String described(Map<String, Map<String, String>> types, String type, String option) {
