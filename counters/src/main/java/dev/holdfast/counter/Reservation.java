@@ -46,7 +46,7 @@ public interface Reservation extends AutoCloseable {
     String id();
 
     /**
-     * {@return how long the reservation is certainly still held; zero if that is uncertain, or the reservation has
+     * {@return how long the reservation is still held, unless Redis loses it; zero if that is uncertain, or the reservation has
      * ended} Counted from before the request was sent, and shortened by 1 % and 2 ms for clocks that run at different
      * rates. No I/O.
      */

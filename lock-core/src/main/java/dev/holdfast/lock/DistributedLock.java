@@ -83,7 +83,8 @@ public interface DistributedLock {
      * second at most. Not reentrant: a holder that calls this gets an empty result. By default the lease has a TTL of 30 s, and
      * a watchdog renews it until the release.
      *
-     * <p>After a failover the call can {@linkplain Locks.Builder#gracePeriod pause} for 3 s. It then returns empty as soon as another
+     * <p>After a failover the call can pause for 3 s by default. If you have set a {@linkplain Locks.Builder#gracePeriod grace period},
+     * it can pause for that whole period instead, also after Redis has started or restarted. It then returns empty as soon as another
      * client holds the lock, or has taken it since the call began, so it does not repeat that client's job. For a read lock, only the
      * state at the end of the pause counts.
      *
@@ -99,6 +100,9 @@ public interface DistributedLock {
      * Acquires the lock, and waits for it for up to {@code wait}. The call lasts longer if the store's first reply is slow, and by the
      * {@linkplain Locks.Builder#gracePeriod pause} of 3 s after a failover. Unlike {@link #tryAcquire()}, it can then follow a holder that
      * came and went during the pause. In an outage, a {@code wait} above zero also ends the retries.
+     *
+     * <p>A {@linkplain Locks.Builder#gracePeriod grace period} that you set replaces that pause, and counts towards a {@code wait} above
+     * zero. If {@code wait} ends first, the call throws {@link BackendUnavailableException} instead of returning empty.
      *
      * @param wait at most 365 days; zero or less not to queue, as {@link #tryAcquire()}
      * @return the lease; empty if others held the lock for the whole time
@@ -138,7 +142,7 @@ public interface DistributedLock {
      * counted locally, so they cost no round trip. All views of the same name from one client share their count.
      *
      * <p>{@code tryLock} behaves as {@link #tryAcquire()} and {@link #tryAcquire(Duration)} do. So after a failover both forms can
-     * block 3 s longer than the {@code Lock} interface says.
+     * block 3 s longer than the {@code Lock} interface says, and {@code tryLock()} can block for the whole of a grace period that you set.
      *
      * <p>{@code unlock()} throws {@link IllegalMonitorStateException} if the thread does not hold the lock. If the hold
      * was lost meanwhile, its outermost {@code unlock()} throws {@link LeaseLostException}. A thread that has lost its

@@ -46,7 +46,7 @@ public interface DistributedReadWriteLock {
      * Downgrades a write lease to a read lease in one atomic step: no other writer gets in between, and readers at the
      * head of the queue are admitted as well. Normally blocks for one round trip, also when the thread is interrupted. After a
      * reconnect it first waits until the store has confirmed the lease, for the client's patience at most. After a failover it can
-     * {@linkplain Locks.Builder#gracePeriod pause} for 3 s.
+     * {@linkplain Locks.Builder#gracePeriod pause} for 3 s, or for the grace period that you have set.
      *
      * @param write a lease of {@link #writeLock()} from this client. It counts as not held once the store is asked, and has
      *     ended when this returns
@@ -72,7 +72,7 @@ public interface DistributedReadWriteLock {
      * Upgrades a read lease to a write lease if there is no other reader, ahead of those who wait in the queue. Does
      * not wait for other readers; {@link #tryUpgrade(LockLease, Duration)} does. Normally blocks for one round trip. After a
      * reconnect it first waits until the store has confirmed the lease, for the client's patience at most. After a failover it can
-     * {@linkplain Locks.Builder#gracePeriod pause} for 3 s.
+     * {@linkplain Locks.Builder#gracePeriod pause} for 3 s, or for the grace period that you have set.
      *
      * @param read a lease of {@link #readLock()} from this client
      * @return the write lease, with a larger fencing token, and the read lease has ended; empty if there are other

@@ -112,7 +112,8 @@ public interface DistributedSemaphore {
      * Acquires several permits if they are available and nobody waits for any. Normally blocks for one round trip, and longer if it has
      * to retry because the store fails.
      *
-     * <p>After a failover the call can {@linkplain Locks.Builder#gracePeriod pause} for 3 s. A try for all permits then returns empty as
+     * <p>After a failover the call can pause for 3 s by default. If you have set a {@linkplain Locks.Builder#gracePeriod grace period},
+     * it can pause for that whole period instead, also after Redis has started or restarted. A try for all permits then returns empty as
      * {@link DistributedLock#tryAcquire()} does. For fewer permits, only the state at the end of the pause counts.
      *
      * @param permits from 1 to the size
@@ -134,6 +135,9 @@ public interface DistributedSemaphore {
     /**
      * Acquires several permits, all or none, and waits for them for up to {@code wait}. The call lasts longer if the store's first reply
      * is slow, and by the {@linkplain Locks.Builder#gracePeriod pause} of 3 s after a failover.
+     *
+     * <p>A {@linkplain Locks.Builder#gracePeriod grace period} that you set replaces that pause, and counts towards a {@code wait} above
+     * zero. If {@code wait} ends first, the call throws {@link BackendUnavailableException} instead of returning empty.
      *
      * @param permits from 1 to the size
      * @param wait at most 365 days; zero or less to try once

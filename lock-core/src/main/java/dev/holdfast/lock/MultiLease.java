@@ -54,7 +54,7 @@ public final class MultiLease implements Lease {
         return String.join(", ", names);
     }
 
-    /** Whether all leases are certainly still held. Answered locally, without I/O and without blocking. */
+    /** Whether all leases are still held, with the limits of {@link Lease#isHeld()}. Answered locally, without I/O and without blocking. */
     @Override
     public boolean isHeld() {
         return group.isHeld();

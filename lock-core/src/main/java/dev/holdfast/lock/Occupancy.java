@@ -22,7 +22,7 @@ public interface Occupancy {
          *
          * @param subject what is held
          * @param held for how long it has been held
-         * @param remaining for how long it is certainly still held if it is not renewed
+         * @param remaining the time until it expires if it is not renewed
          */
         void held(Subject subject, Duration held, Duration remaining);
 

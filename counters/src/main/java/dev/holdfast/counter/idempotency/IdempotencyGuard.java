@@ -50,7 +50,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Failure.</b> Besides the above: {@link dev.holdfast.lock.BackendUnavailableException}, {@link
  * dev.holdfast.lock.OutcomeUnknownException}, {@link dev.holdfast.counter.UnexpectedValueException} (the key holds data
  * of another kind, which is left unchanged), {@link IllegalStateException} (the client is closed; close it after the
- * last work). They are thrown before the work begins. If the result cannot be stored, the outcome is unknown: this process goes on
+ * last work). An exception does not prove that the work has not run: {@code OutcomeUnknownException} is also thrown <b>after</b> the
+ * work, if its result cannot be stored. Retry with the same key. This process goes on
  * trying to store the result, and returns it to all callers here meanwhile. Callers elsewhere do the work again if the
  * claim ends before. A result that the codec cannot encode is not stored either, and the exception reaches the caller; the
  * work counts as done, and other callers get null.
