@@ -67,13 +67,13 @@ final class MetricsPage {
 
             - **`kind`** of a lock meter is one of %3$s.
             - **`group`** keeps the number of time series small. Name your locks `type:id`: both `order:42` and `lock:order:42` are reported as the
-              group `order`. The prefix `locks:`, ShedLock's prefix and the key of a Spring Integration lock registry are skipped like `lock:`. Names with a
-              skipped prefix can create at most half of the groups, and further such names are reported under their prefix, such as `lock`.
+              group `order`. The prefix `locks:`, ShedLock's prefix and the key of a Spring Integration lock registry are skipped like `lock:`.
               A segment with `@`, such as a mail address, never becomes a group. The meters of a group are registered when the group is first used.
               `MeterOptions.withTagger` replaces these rules. For example, `withTagger(NameTagger.beforeColon())` groups names by the text before their
               first colon.
             - **A name without a colon becomes a group of its own**, so prefer `user:alice` to `user-alice`. Beyond %1$d groups (`withMostGroups`), new
               groups are reported as `%2$s`, which is logged once. By default, names with a digit, like `order-42` or a UUID, get only 20 of the groups.
+              Names with a skipped prefix get half of the limit, and further such names are reported under their prefix, such as `lock`.
             - **`arrival`** is `fresh` for every acquisition of a plain lock that has asked Redis, even if the caller had to poll.
             - **`cause`** is `revoked` after a force release, and also for a lease that was still held when its client was closed.
             - A **session** is the record in Redis by which an exactly-once counter recognizes a client's repeated requests.

@@ -54,8 +54,8 @@ public enum CounterMeter {
     /** The meter {@code holdfast.counter.unaccounted}. */
     UNACCOUNTED(counter(
             "holdfast.counter.unaccounted",
-            "Absolute amounts that buffered counters flushed without getting a reply. They may or may "
-                    + "not have been applied",
+            "Total amount that buffered counters flushed without getting a reply, so Redis may or may not have "
+                    + "applied it. A flush of -5 counts as 5",
             MeterTag.GROUP)),
     /** The meter {@code holdfast.rate.limited}. */
     RATE_LIMITED(counter("holdfast.rate.limited", "Calls rejected by a rate limiter", MeterTag.GROUP)),
