@@ -283,6 +283,19 @@ class IdempotentTest {
     }
 
     @Test
+    void theWarningDoesNotCallACancelledCallATransaction() throws Exception {
+        try (Logs logs = Logs.of("dev.holdfast.spring")) {
+            assertThat(post("/timed-out-booking", "").statusCode()).isEqualTo(500);
+            assertThat(logs.warnings())
+                    .filteredOn(line -> line.contains("may have written"))
+                    .singleElement()
+                    .asString()
+                    .contains("the cancelled call", "bookSlowly", "cache()")
+                    .doesNotContain("the transaction");
+        }
+    }
+
+    @Test
     void aTimedOutReadLeavesTheKeyFree() throws Exception {
         for (int i = 0; i < 2; i++)
             assertThat(post("/timed-out-read", "").statusCode()).isEqualTo(500);
