@@ -121,7 +121,8 @@ final class Entry {
         CompletableFuture<LeaseLostException> lost = new CompletableFuture<>();
         WeakReference<CompletableFuture<LeaseLostException>> listener = new WeakReference<>(lost);
         for (SharedLease hold : leases()) {
-            String reason = hold.text() + " was lost: " + hold + " was stopped, because it was not alone any more";
+            String reason =
+                    hold.text() + " was lost: " + hold + " was stopped, because another instance may hold it now";
             hold.whenLost().thenAccept(cause -> tell(listener.get(), reason));
         }
         return lost;

@@ -97,9 +97,9 @@ final class Claim {
             loggedAgain = elapsed * 2;
             LOG.log(
                     Level.WARNING,
-                    () -> "the work of \"" + key + "\" has not ended for "
+                    () -> "the work of \"" + key + "\" is still running after "
                             + Durations.text(Duration.ofNanos(elapsed))
-                            + ", and nobody else can do it");
+                            + ", and blocks other callers with this key. To limit that, set IdempotencyOptions.withMaximumWork");
         }
         return renew().whenComplete((held, failure) -> {
             if (failure != null) warn("its claim was not renewed", failure);
@@ -155,8 +155,8 @@ final class Claim {
                         completeLater(result);
                     } else inFlight.released();
                 })
-                .exceptionallyCompose(failure ->
-                        CompletableFuture.failedFuture(Failures.after("the work of \"" + key + "\" is done", failure)));
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        Failures.after("the work of \"" + key + "\" ran", "its result was not stored", failure)));
     }
 
     private boolean mayRecover(Throwable failure) {

@@ -51,7 +51,7 @@ public record RateLimit(long permits, Duration period, long burst) {
                     "permits must be at most one in each nanosecond of " + period + ": " + permits);
         if (parts(burst, period).compareTo(parts(permits, MAX_REFILL)) > 0)
             throw new IllegalArgumentException(
-                    "burst must come back within " + MAX_REFILL + " at " + permits + " in " + period + ": " + burst);
+                    "burst must be refilled within " + MAX_REFILL + " at " + permits + " in " + period + ": " + burst);
     }
 
     /**

@@ -146,8 +146,9 @@ final class GraceReport {
                     Level.INFO,
                     hasWaitEnded
                             ? "Redis has failed over, and no lease of this client was missing. Acquisitions paused for "
-                                    + period + "."
-                            : "Redis has failed over. Before its pause had ended, this client was closed or found another primary.");
+                                    + period + " (the default delay), so that holders could reclaim their leases."
+                            : "Redis has failed over. This client was closed or found another primary"
+                                    + " before the default delay of acquisitions had ended.");
             return;
         }
         LOG.log(

@@ -55,9 +55,14 @@ public final class Failures {
      * @param done describes the earlier step
      */
     public static Throwable after(String done, Throwable failure) {
+        return after(done, "a later request failed", failure);
+    }
+
+    /** As {@link #after(String, Throwable)}, with a description of the step that failed. */
+    public static Throwable after(String done, String failed, Throwable failure) {
         Throwable cause = Futures.cause(failure);
         return cause instanceof BackendUnavailableException
-                ? new OutcomeUnknownException(done + ", but a later request failed: " + cause.getMessage(), cause)
+                ? new OutcomeUnknownException(done + ", but " + failed + ": " + cause.getMessage(), cause)
                 : cause;
     }
 

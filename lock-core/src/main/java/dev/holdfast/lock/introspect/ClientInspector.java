@@ -148,7 +148,7 @@ final class ClientInspector implements Inspector, DeadlockFinder {
         return self.ask(() -> self.store().revoke(subject.name(), holder.owner(), by))
                 .thenApply(number -> {
                     if (number.isPresent())
-                        LOG.log(Level.INFO, "{0} is taken away from {1} by {2}", subject, holder.owner(), by);
+                        LOG.log(Level.INFO, "{2} force-released {0}; its holder was {1}", subject, holder.owner(), by);
                     return number.isPresent();
                 });
     }

@@ -44,7 +44,8 @@ public final class RunOnce {
     private RunOnce(DistributedLock lock, LeaseOptions options) {
         if (options.minimumHold().isZero())
             throw new IllegalArgumentException("minimumHold is required, but is " + options.minimumHold() + " for '"
-                    + lock.name() + "': set it above the clock skew of the nodes, and below the job's interval");
+                    + lock.name() + "': set it above the clock skew of the nodes plus the longest delay of a trigger,"
+                    + " and below the job's interval");
         interruptOnLoss = options.interruptOnLoss();
         // This class sends the interrupt itself: it also reaches tasks on an executor, and never the work that follows
         // them.
@@ -156,8 +157,8 @@ public final class RunOnce {
                 if (skippedRuns.tryAcquire(TimeSource.system().nanos()))
                     LOG.log(
                             Level.WARNING,
-                            "'" + name() + "' was not run: the store could not be asked."
-                                    + " Check Redis. Further skipped runs are not logged for a minute",
+                            "'" + name() + "' was not run: Redis is unavailable."
+                                    + " Further skipped runs are not logged for a minute",
                             e);
             }
         };

@@ -57,7 +57,9 @@ public abstract class ForceReleaseContract extends Contract {
         assertThat(old.isHeld()).isFalse();
         assertThat(old.remaining()).isZero();
         assertThat(taken.fencingToken()).isGreaterThan(old.fencingToken());
-        assertThatThrownBy(old::renew).isInstanceOf(LeaseLostException.class).hasMessageContaining("taken away");
+        assertThatThrownBy(old::renew)
+                .isInstanceOf(LeaseLostException.class)
+                .hasMessageContaining("was force-released");
         fixture.eventually("the listener hears", () -> !events.isEmpty());
         assertThat(events).containsExactly("lock '" + name + "' REVOKED");
         int renewals = holder.wire().count(Verb.RENEW);

@@ -54,7 +54,7 @@ class BlockedLogTest {
             assertThat(taken.isHeld()).isFalse();
             assertThat(kept.isHeld()).isTrue();
             unblocked.complete(true);
-            Awaitility.await().until(() -> written.stream().anyMatch(line -> line.contains("was taken away from")));
+            Awaitility.await().until(() -> written.stream().anyMatch(line -> line.contains("was force-released by")));
         } finally {
             unblocked.complete(true);
             logger.removeHandler(appender);

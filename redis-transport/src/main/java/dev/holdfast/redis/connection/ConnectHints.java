@@ -10,7 +10,8 @@ final class ConnectHints {
             "use redis-sentinel://HOST:PORT#PRIMARY_NAME (rediss-sentinel:// with TLS), or your client's Sentinel configuration";
 
     static final String ALIGN_NETTY = "; the class path probably mixes Netty 4.1 and 4.2. To stay on Netty 4.1, add"
-            + " the dependency io.lettuce:lettuce-core:6.8.2.RELEASE; otherwise import io.netty:netty-bom 4.2";
+            + " the dependency io.lettuce:lettuce-core:6.8.2.RELEASE and import io.netty:netty-bom in your"
+            + " application's 4.1 version or a newer 4.1 version; otherwise import the newest io.netty:netty-bom 4.2";
 
     private static final Pattern NETTY = Pattern.compile("io[./]netty[./]");
 

@@ -195,7 +195,7 @@ class ConnectAttemptTest {
         ofField.setStackTrace(new StackTraceElement[] {new StackTraceElement("io.netty.Some", "run", null, 1)});
         for (Error error : List.of(ofMethod, ofField))
             assertThat(attempt(Duration.ofMinutes(1)).toException(new IOException("wrapped", error), "cannot connect"))
-                    .hasMessageContainingAll("Netty 4.1", "io.lettuce:lettuce-core:6.")
+                    .hasMessageContainingAll("Netty 4.1", "io.lettuce:lettuce-core:6.", "and import io.netty:netty-bom")
                     .isInstanceOfSatisfying(
                             BackendUnavailableException.class,
                             e -> assertThat(e.isTransient()).isFalse());
