@@ -73,7 +73,7 @@ final class MetricsPage {
               first colon.
             - **A name without a colon becomes a group of its own**, so prefer `user:alice` to `user-alice`. Beyond %1$d groups (`withMostGroups`), new
               groups are reported as `%2$s`, which is logged once. By default, names with a digit, like `order-42` or a UUID, get only 20 of the groups.
-              Names with a skipped prefix get half of the limit, and further such names are reported under their prefix, such as `lock`.
+              Names with a skipped prefix get at most half of the limit, and further such names are reported under their prefix, such as `lock`.
             - **`arrival`** is `fresh` for every acquisition of a plain lock that has asked Redis, even if the caller had to poll.
             - **`cause`** is `revoked` after a force release, and also for a lease that was still held when its client was closed.
             - A **session** is the record in Redis by which an exactly-once counter recognizes a client's repeated requests.

@@ -132,7 +132,7 @@ public final class RunOnce {
      * <p>If the store cannot be asked, a warning is logged at most once a minute. Nothing is thrown, because an
      * exception would end a fixed-rate schedule. A run whose lease was lost is logged as a warning too. Exceptions of
      * the task itself are thrown, so catch them for a {@code ScheduledExecutorService}: it would end the schedule
-     * without logging anything.
+     * without logging anything. If the lease was lost meanwhile, they are only logged.
      *
      * @param task the job
      * @return runs the job if no other node does, and throws only what the job throws, or {@link IllegalStateException}
@@ -157,7 +157,7 @@ public final class RunOnce {
                 if (skippedRuns.tryAcquire(TimeSource.system().nanos()))
                     LOG.log(
                             Level.WARNING,
-                            "'" + name() + "' was not run: Redis is unavailable."
+                            "'" + name() + "' was not run: Redis is unavailable, or refused the command."
                                     + " Further skipped runs are not logged for a minute",
                             e);
             }
