@@ -40,7 +40,7 @@ final class InvariantChecker {
         this.simulation = simulation;
     }
 
-    private NameState state(String name) {
+    NameState state(String name) {
         return states.computeIfAbsent(name, NameState::new);
     }
 

@@ -90,6 +90,9 @@ final class PlainLockRule {
 
     /** The server has granted the name to a waiter, who has to confirm that. */
     void granted(SimulatedProcess process, String name, Kind kind) {
+        // One member's vote is of no use while a holder has the majority, as during the replacement of that member.
+        boolean isHeld = simulation.checker.state(name).isBelievedHeld();
+        if (simulation.scenario == Scenario.QUORUM && isHeld) return;
         Waiter waiter = new Waiter(process, name, kind);
         if (!simulation.faults.mild() || !process.isWell(1) || outageWithin(process, simulation.longestLease()) > 0)
             unusedGrants.remove(waiter);
