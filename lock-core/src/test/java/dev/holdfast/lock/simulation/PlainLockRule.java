@@ -90,14 +90,15 @@ final class PlainLockRule {
 
     /** The server has granted the name to a waiter, who has to confirm that. */
     void granted(SimulatedProcess process, String name, Kind kind) {
-        // One member's vote is of no use while a holder has the majority, as during the replacement of that member.
-        boolean isHeld = simulation.checker.state(name).isBelievedHeld();
-        if (simulation.scenario == Scenario.QUORUM && isHeld) return;
+        // While a quorum member is being replaced, waiters get a vote that the holder's member list does not include.
+        boolean isSpareVote =
+                simulation.replaced >= 0 && simulation.checker.state(name).isBelievedHeld();
         Waiter waiter = new Waiter(process, name, kind);
         if (!simulation.faults.mild() || !process.isWell(1) || outageWithin(process, simulation.longestLease()) > 0)
             unusedGrants.remove(waiter);
         else if (simulation.scenario != Scenario.ELECTION
                 && simulation.scenario != Scenario.SEVERAL
+                && !isSpareVote
                 && unusedGrants.merge(waiter, 1, Integer::sum) > MOST_MISSED_GRANTS)
             simulation.fail(process.id + " is granted " + name + " again and again, and never served");
     }
