@@ -197,7 +197,10 @@ final class LivePageBrowserTest {
         browser.assertLegible();
     }
 
-    /** {@code -Dholdfast.screenshots=DIRECTORY} makes the pictures of the documentation. */
+    /**
+     * {@code -Dholdfast.screenshots=DIRECTORY} makes {@code demo-light.png} for the documentation. The README's
+     * {@code demo-timeline.png} is a crop of it: the timeline and the two charts below.
+     */
     @Test
     @EnabledIfSystemProperty(named = "holdfast.screenshots", matches = ".+")
     void picturesForTheDocumentation() throws Exception {
@@ -217,13 +220,6 @@ final class LivePageBrowserTest {
                     + "document.getElementById('window').dispatchEvent(new Event('change'))");
             browser.awaitTruth("Number(document.getElementById('waits').dataset.points) >= 31");
             browser.picture(directory.resolve("demo-light.png"));
-            browser.scheme("dark");
-            browser.awaitTruth("new Promise(done => setTimeout(() => done(true), 600))");
-            browser.picture(directory.resolve("demo-dark.png"));
-            browser.scheme("light");
-            browser.assertFits(390);
-            browser.awaitTruth("new Promise(done => setTimeout(() => done(true), 600))");
-            browser.picture(directory.resolve("demo-narrow.png"));
             running.get();
         }
     }
