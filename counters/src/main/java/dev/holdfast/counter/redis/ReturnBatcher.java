@@ -58,7 +58,7 @@ final class ReturnBatcher {
         return added.result();
     }
 
-    /** Sends the queued returns now, so that the caller's next request finds their permits. */
+    /** Sends the queued returns now, so that the caller's next request finds their permits if the script is cached. */
     void flush(String name) {
         flush(name, 0);
     }
