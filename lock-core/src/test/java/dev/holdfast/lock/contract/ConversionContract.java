@@ -127,6 +127,28 @@ public abstract class ConversionContract extends SharedLockContract {
         }
     }
 
+    /** The store sees a single reader, so the client has to refuse. */
+    @Test
+    void anUpgradeIsRefusedWhileAnotherReaderSharesTheGrant() {
+        LockLease writer = write(peer());
+        Peer peer = peer();
+        CompletionStage<LockLease> early = queueToRead(peer);
+        // Readers that arrive after their client has queued share its next grant.
+        CompletionStage<LockLease> first = lock(peer).readLock().acquireAsync();
+        CompletionStage<LockLease> second = lock(peer).readLock().acquireAsync();
+        writer.close();
+        LockLease reader = await(first);
+        LockLease other = await(second);
+        await(early).close();
+        assertThat(other.fencingToken()).as("a token of the same grant").isEqualTo(reader.fencingToken() + 1);
+
+        assertThat(lock(peer).tryUpgrade(reader)).isEmpty();
+        assertThat(List.of(reader, other)).allMatch(LockLease::isHeld);
+        other.close();
+        lock(peer).tryUpgrade(reader).orElseThrow().close();
+        assertThat(mayWrite()).isTrue();
+    }
+
     @Test
     @DisplayName("two readers that both want to write do not wait for each other")
     void twoReadersThatUpgradeDoNotDeadlock() throws Exception {
