@@ -140,7 +140,8 @@ public abstract class ConversionContract extends SharedLockContract {
         LockLease reader = await(first);
         LockLease other = await(second);
         await(early).close();
-        assertThat(other.fencingToken()).as("a token of the same grant").isEqualTo(reader.fencingToken() + 1);
+        // In real time, a GC pause can end the turn, and each reader then has its own grant.
+        if (isVirtual()) assertThat(other.fencingToken()).isEqualTo(reader.fencingToken() + 1);
 
         assertThat(lock(peer).tryUpgrade(reader)).isEmpty();
         assertThat(List.of(reader, other)).allMatch(LockLease::isHeld);
