@@ -38,7 +38,7 @@ final class WorkerFaults implements Page.Buttons {
         Finding inflict() throws IOException, InterruptedException, SQLException;
     }
 
-    private interface Condition {
+    interface Condition {
         boolean holds() throws SQLException;
     }
 
@@ -184,12 +184,13 @@ final class WorkerFaults implements Page.Buttons {
         return runState.of(worker.number(), one -> one.tally.totals());
     }
 
-    private boolean awaits(Member victim, Condition condition) throws InterruptedException, SQLException {
+    /** Whether the condition held before the worker ended or the time ran out. It may no longer hold. */
+    boolean awaits(Member victim, Condition condition) throws InterruptedException, SQLException {
         long steps = (TimeUnit.SECONDS.toMillis(10) + 3 * leaseMillis) / STEP;
-        for (long i = 0; i < steps && !condition.holds(); i++) {
-            if (victim.jvm().waitFor(STEP)) return false;
+        for (long i = 0; !condition.holds(); i++) {
+            if (i >= steps || victim.jvm().waitFor(STEP)) return false;
         }
-        return condition.holds();
+        return true;
     }
 
     private String resume(Member worker, String why) throws IOException, InterruptedException {

@@ -12,6 +12,7 @@ import dev.holdfast.examples.demo.orders.OrderFile;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -115,6 +116,13 @@ final class WorkerFaultsTest {
         assertThat(finding.passed()).isTrue();
         assertThat(finding.skipped()).isTrue();
         assertThat(finding.text()).startsWith("skipped");
+    }
+
+    @Test
+    void aHoldThatEndsRightAfterItWasSeenIsNoTimeout() throws Exception {
+        AtomicBoolean held = new AtomicBoolean(true);
+        WorkerFaults faults = new WorkerFaults(null, null, null, 2_000);
+        assertThat(faults.awaits(null, () -> held.getAndSet(false))).isTrue();
     }
 
     private LiveState execute(Run run) {
