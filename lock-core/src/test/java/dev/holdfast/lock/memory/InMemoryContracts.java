@@ -32,6 +32,7 @@ import dev.holdfast.lock.contract.ReadWriteFaultContract;
 import dev.holdfast.lock.contract.ReconnectContract;
 import dev.holdfast.lock.contract.RetentionContract;
 import dev.holdfast.lock.contract.RunOnceContract;
+import dev.holdfast.lock.contract.ScopedCallContract;
 import dev.holdfast.lock.contract.SemaphoreContract;
 import dev.holdfast.lock.contract.SemaphoreFaultContract;
 import dev.holdfast.lock.contract.SemaphoreSizeContract;
@@ -39,6 +40,7 @@ import dev.holdfast.lock.contract.SerialContract;
 import dev.holdfast.lock.contract.SerialThreadsContract;
 import dev.holdfast.lock.contract.SharedStoreContract;
 import dev.holdfast.lock.contract.SilentWaiterContract;
+import dev.holdfast.lock.contract.TryAfterReleaseContract;
 import dev.holdfast.lock.contract.YieldRequestContract;
 import org.junit.jupiter.api.Tag;
 
@@ -136,4 +138,8 @@ class InMemoryContracts {
     }
 
     static class YieldRequest extends YieldRequestContract implements InMemory {}
+
+    static class ScopedCall extends ScopedCallContract implements InMemory {}
+
+    static class TryAfterRelease extends TryAfterReleaseContract implements InMemory {}
 }

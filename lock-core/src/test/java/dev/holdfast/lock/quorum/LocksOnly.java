@@ -12,8 +12,11 @@ final class LocksOnly implements ExecutionCondition, TestExecutionExceptionHandl
 
     private static final String REFUSAL = "a quorum keeps locks, not ";
 
-    private static final Map<String, String> OTHERWISE =
-            Map.of("aGrantByMessageIsReported", "a message is a hint to ask");
+    private static final Map<String, String> OTHERWISE = Map.of(
+            "aGrantByMessageIsReported",
+            "a message is a hint to ask",
+            "aPlainLockRunsOneWorkAtATime",
+            "a quorum has no plain locks");
 
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {

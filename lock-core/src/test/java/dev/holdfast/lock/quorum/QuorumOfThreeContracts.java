@@ -11,6 +11,8 @@ import dev.holdfast.lock.contract.LockFixture;
 import dev.holdfast.lock.contract.LockWaitContract;
 import dev.holdfast.lock.contract.MinimumHoldContract;
 import dev.holdfast.lock.contract.NamesContract;
+import dev.holdfast.lock.contract.ScopedCallContract;
+import dev.holdfast.lock.contract.TryAfterReleaseContract;
 import dev.holdfast.lock.contract.YieldRequestContract;
 import dev.holdfast.lock.memory.QuorumFixture;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -46,4 +48,8 @@ class QuorumOfThreeContracts {
     static class Names extends NamesContract implements OfThree {}
 
     static class YieldRequest extends YieldRequestContract implements OfThree {}
+
+    static class ScopedCall extends ScopedCallContract implements OfThree {}
+
+    static class TryAfterRelease extends TryAfterReleaseContract implements OfThree {}
 }

@@ -31,12 +31,14 @@ import dev.holdfast.lock.contract.ReadWriteFaultContract;
 import dev.holdfast.lock.contract.ReconnectContract;
 import dev.holdfast.lock.contract.RetentionContract;
 import dev.holdfast.lock.contract.RunOnceContract;
+import dev.holdfast.lock.contract.ScopedCallContract;
 import dev.holdfast.lock.contract.SemaphoreContract;
 import dev.holdfast.lock.contract.SemaphoreFaultContract;
 import dev.holdfast.lock.contract.SemaphoreSizeContract;
 import dev.holdfast.lock.contract.SerialContract;
 import dev.holdfast.lock.contract.SerialThreadsContract;
 import dev.holdfast.lock.contract.SharedStoreContract;
+import dev.holdfast.lock.contract.TryAfterReleaseContract;
 import dev.holdfast.lock.contract.YieldRequestContract;
 import org.junit.jupiter.api.Tag;
 
@@ -163,4 +165,10 @@ class RedisContracts {
     static class SharedStore extends SharedStoreContract implements OnRedis {}
 
     static class YieldRequest extends YieldRequestContract implements OnRedis {}
+
+    @Tag("long")
+    static class ScopedCall extends ScopedCallContract implements OnRedis {}
+
+    @Tag("long")
+    static class TryAfterRelease extends TryAfterReleaseContract implements OnRedis {}
 }
