@@ -17,9 +17,9 @@ class FailuresPageTest {
 
     private static final Path TOP = Path.of("").toAbsolutePath().getParent();
 
-    /** A type in a list of exported API. */
+    /** A type in a list of exported API. The starter has its own pages, and only a transport meets those of the driver. */
     private static final Pattern EXPORTED =
-            Pattern.compile("class [\\w.]*\\.(\\w+Exception) extends dev\\.holdfast\\.lock\\.HoldfastException");
+            Pattern.compile("class (?!dev\\.holdfast\\.(?:spring|redis))[\\w.]*\\.(\\w+Exception) extends ");
 
     private static final Pattern NAMED = Pattern.compile("`(\\w+Exception)\\b");
 
@@ -33,7 +33,6 @@ class FailuresPageTest {
     void namesNoExceptionThatDoesNotExist() throws IOException {
         Set<String> others = named();
         others.removeAll(exported());
-        others.remove("HoldfastException");
         assertThat(others).allSatisfy(name -> Class.forName("java.lang." + name));
     }
 

@@ -6,6 +6,7 @@ import io.micronaut.http.annotation.Controller;
 import io.micronaut.http.annotation.Post;
 import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -30,11 +31,9 @@ public class Orders {
     /** The same without blocking, on the event loop. */
     @Post("/ship")
     public CompletionStage<String> ship(long id) {
-        CompletionStage<String> shipped = holdfast.lock("order:" + id)
-                .acquireAsync()
-                .thenCompose(lease -> CompletableFuture.completedFuture(lease)
-                        .thenApply(held -> "shipped with token " + held.fencingToken()) // your work
-                        .whenComplete((answer, failure) -> lease.releaseAsync())); // also if the work throws
-        return shipped.toCompletableFuture().copy(); // cancelling the copy cannot skip the release
+        return holdfast.lock("order:" + id)
+                .withLockAsync(
+                        Duration.ofSeconds(30),
+                        lease -> CompletableFuture.completedFuture("shipped with token " + lease.fencingToken()));
     }
 }

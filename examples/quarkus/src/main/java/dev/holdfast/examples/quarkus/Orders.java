@@ -5,6 +5,8 @@ import dev.holdfast.lock.LockLease;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 @Path("/orders/{id}")
@@ -29,10 +31,9 @@ public class Orders {
     @POST
     @Path("/ship")
     public CompletionStage<String> ship(@PathParam("id") long id) {
-        CompletionStage<String> shipped = holdfast.lock("order:" + id).acquireAsync().thenCompose(lease -> {
-            String answer = "shipped with token " + lease.fencingToken();
-            return lease.releaseAsync().thenApply(released -> answer);
-        });
-        return shipped.toCompletableFuture().copy(); // cancelling the copy cannot skip the release
+        return holdfast.lock("order:" + id)
+                .withLockAsync(
+                        Duration.ofSeconds(30),
+                        lease -> CompletableFuture.completedFuture("shipped with token " + lease.fencingToken()));
     }
 }
