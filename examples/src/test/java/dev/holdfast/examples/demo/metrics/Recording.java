@@ -17,6 +17,11 @@ record Recording(Scrape before, Scrape after, boolean lasting) {
 
     private static final int HEALTHY_SCRAPES = 2;
 
+    /** What Prometheus stores if every scrape after this recording fails. */
+    Recording thenUnanswered() {
+        return new Recording(new Scrape("up 1\n" + after.text()), new Scrape("up 0\n"), false);
+    }
+
     /** As the {@code input_series} of a test of promtool. */
     List<Map<String, String>> series() {
         Map<String, Double> earlier = before.values();
@@ -34,6 +39,12 @@ record Recording(Scrape before, Scrape after, boolean lasting) {
                     series,
                     "values",
                     healthy + String.format(Locale.ROOT, "%f+%fx%d", value, step, SCRAPES)));
+        });
+        Map<String, Double> later = after.values();
+        earlier.forEach((series, value) -> {
+            if (later.containsKey(series)) return;
+            String healthy = String.format(Locale.ROOT, "%f ", value).repeat(HEALTHY_SCRAPES);
+            all.add(Map.of("series", series, "values", healthy + "stale"));
         });
         return all;
     }

@@ -66,6 +66,7 @@ final class RunbookCausesTest {
     private static final String STUCK = "alertname='HoldfastStuckHolder'";
     private static final String SKIPPING = "alertname='HoldfastLongHoldRefusesCallers'";
     private static final String HANGING = "alertname='HoldfastStuckWaiter'";
+    private static final String NOT_ANSWERING = "alertname='HoldfastProcessNotAnswering'";
     private static final String LONG_WAITS = "alertname='HoldfastWaitsTooLong'";
     private static final String ABANDONED = "alertname='HoldfastLeaseAbandoned'";
     private static final String STREAM = "alertname='HoldfastStreamStands'";
@@ -125,6 +126,7 @@ final class RunbookCausesTest {
                 cause("two locks for one resource", RunbookCausesTest::twoLocks, STALE_WRITE),
                 cause("a long script", RunbookCausesTest::longScript, RENEWAL_FAILING),
                 cause("a holder is stuck", RunbookCausesTest::stuck, STUCK),
+                cause("a holder is stuck, and scrapes fail", in -> stuck(in).thenUnanswered(), NOT_ANSWERING),
                 cause("a job hangs, and later runs are skipped", RunbookCausesTest::hungJob, SKIPPING),
                 cause("runs are skipped during a finished job's minimum hold", RunbookCausesTest::finishedJob),
                 cause("another program's key has no TTL", RunbookCausesTest::foreignKey, HANGING),

@@ -10,7 +10,7 @@ record Scrape(String text) {
     Map<String, Double> values() {
         Map<String, Double> values = new TreeMap<>();
         text.lines()
-                .filter(line -> line.startsWith("holdfast") && !line.endsWith("NaN"))
+                .filter(line -> (line.startsWith("holdfast") || line.startsWith("up ")) && !line.endsWith("NaN"))
                 .forEach(line -> {
                     int gap = line.lastIndexOf(' ');
                     values.put(line.substring(0, gap), Double.valueOf(line.substring(gap + 1)));
