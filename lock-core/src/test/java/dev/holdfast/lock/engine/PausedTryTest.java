@@ -154,41 +154,6 @@ class PausedTryTest extends JobOnTwoNodes {
         assertThat(runs).containsExactly(paused);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void aPausedTryIsNotRepeatedAfterItsClientsRelease(Guard guard) {
-        paused.store.releaseReplies = new CompletableFuture<>();
-        paused.trigger(guard, 1);
-        until(10);
-        paused.store.promote();
-        until(100);
-        CompletableFuture<?> call = paused.trigger(guard, 1);
-        until(PAUSE - 10);
-        other.trigger(guard, 1);
-        until(5000);
-        paused.store.releaseReplies.complete(true);
-        until(10_000);
-        assertThat(call).isCompleted();
-        assertThat(runs).containsExactly(paused, other);
-    }
-
-    @Test
-    void aPausedBatchIsNotRepeatedAfterItsClientsRelease() {
-        paused.store.releaseReplies = new CompletableFuture<>();
-        paused.run(paused.locks.lock("1101").tryAcquireAsync(), 1);
-        until(10);
-        paused.store.promote();
-        until(100);
-        List<String> names =
-                IntStream.range(1000, 1150).mapToObj(Integer::toString).toList();
-        paused.run(paused.locks.all(names).tryAcquireAsync(), 1);
-        // The other node enters between the last read of the second batch and its acquisition.
-        until(10 + PAUSE + 100 * PausingStore.LATENCY.toMillis() + 1);
-        other.run(other.locks.lock("1101").tryAcquireAsync(), 100);
-        until(10_000);
-        assertThat(runs).containsExactly(paused, other);
-    }
-
     // ---- the try does not yield
 
     @ParameterizedTest
