@@ -1,5 +1,6 @@
 package dev.holdfast.spring.boot;
 
+import dev.holdfast.lock.NotAcquiredException;
 import dev.holdfast.spring.BusyException;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
@@ -28,7 +29,7 @@ final class HoldfastWebAutoConfiguration {
     @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
     static final class ServletBusyResponse implements AopInfrastructureBean {
 
-        @ExceptionHandler(BusyException.class)
+        @ExceptionHandler({BusyException.class, NotAcquiredException.class})
         void busy(HttpServletResponse response) throws IOException {
             response.sendError(HttpStatus.CONFLICT.value(), "Somebody else is at work on this. Try again later.");
         }
@@ -38,7 +39,7 @@ final class HoldfastWebAutoConfiguration {
     @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
     static final class ReactiveBusyResponse implements AopInfrastructureBean {
 
-        @ExceptionHandler(BusyException.class)
+        @ExceptionHandler({BusyException.class, NotAcquiredException.class})
         ResponseEntity<Void> busy() {
             return ResponseEntity.status(HttpStatus.CONFLICT).build();
         }

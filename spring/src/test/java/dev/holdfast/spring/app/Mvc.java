@@ -1,11 +1,15 @@
 package dev.holdfast.spring.app;
 
+import dev.holdfast.Holdfast;
 import dev.holdfast.spring.Idempotent;
 import dev.holdfast.spring.Locked;
 import dev.holdfast.spring.OnBusy;
 import dev.holdfast.spring.Permits;
 import dev.holdfast.spring.RateLimited;
 import io.github.resilience4j.circuitbreaker.annotation.CircuitBreaker;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -49,10 +53,12 @@ class Mvc {
     static class Payments {
         private final Ledger ledger;
         private final Audit audit;
+        private final Holdfast holdfast;
 
-        Payments(Ledger ledger, Audit audit) {
+        Payments(Ledger ledger, Audit audit, Holdfast holdfast) {
             this.ledger = ledger;
             this.audit = audit;
+            this.holdfast = holdfast;
         }
 
         @PostMapping("/payments/{account}")
@@ -73,6 +79,11 @@ class Mvc {
         @Locked(value = "alone", onBusy = OnBusy.THROW)
         public String alone() {
             return "";
+        }
+
+        @GetMapping("/alone-async")
+        public CompletionStage<String> aloneAsync() {
+            return holdfast.lock("alone").withLockAsync(Duration.ZERO, lease -> CompletableFuture.completedFuture(""));
         }
 
         @GetMapping("/gateway")
