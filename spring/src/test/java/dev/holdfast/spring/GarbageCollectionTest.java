@@ -97,6 +97,23 @@ class GarbageCollectionTest {
     }
 
     @Test
+    void theReactiveTemplateKeepsItsLease() {
+        new ReactiveLockTemplate(holdfast)
+                .mono("shop:a", lease -> Mono.fromFuture(work, true))
+                .subscribe();
+        await().until(() -> work.getNumberOfDependents() > 0);
+        assertThat(isFreeAfterGc()).isFalse();
+    }
+
+    @Test
+    void aMonoThatNobodyCanCompleteLosesItsLease() {
+        new ReactiveLockTemplate(holdfast).mono("shop:a", lease -> Mono.never()).subscribe();
+        time.settle();
+        assertThat(holdfast.lock("shop:a").tryAcquire()).isEmpty();
+        assertThat(isFreeAfterGc()).isTrue();
+    }
+
+    @Test
     void theRegistryKeepsItsLease() {
         assertThat(new HoldfastLockRegistry(holdfast, "shop").obtain("a").tryLock())
                 .isTrue();
