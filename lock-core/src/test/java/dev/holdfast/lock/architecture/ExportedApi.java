@@ -40,10 +40,25 @@ final class ExportedApi {
     }
 
     private static List<String> packages(Path classes) throws IOException {
+        if (!Files.exists(classes.resolve("module-info.class"))) return packagesOfAutomaticModule(classes);
         try (InputStream module = Files.newInputStream(classes.resolve("module-info.class"))) {
             return ModuleDescriptor.read(module).exports().stream()
                     .filter(each -> !each.isQualified())
                     .map(ModuleDescriptor.Exports::source)
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /** All packages but those named {@code internal}. */
+    private static List<String> packagesOfAutomaticModule(Path classes) throws IOException {
+        String separator = classes.getFileSystem().getSeparator();
+        try (Stream<Path> files = Files.walk(classes)) {
+            return files.filter(file -> file.toString().endsWith(".class"))
+                    .map(file -> classes.relativize(file.getParent()))
+                    .filter(folder -> !folder.endsWith("internal"))
+                    .map(folder -> folder.toString().replace(separator, "."))
+                    .distinct()
                     .sorted()
                     .toList();
         }
