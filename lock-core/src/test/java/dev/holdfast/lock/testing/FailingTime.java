@@ -14,6 +14,7 @@ public final class FailingTime implements TimeSource {
 
     private final TimeSource time;
     private final AtomicInteger untilFailure = new AtomicInteger();
+    private volatile boolean everyCallFails;
 
     public FailingTime(TimeSource time) {
         this.time = time;
@@ -22,6 +23,11 @@ public final class FailingTime implements TimeSource {
     /** Lets one call fail: the next one is 1. With 0 none fails. */
     public void failCall(int number) {
         untilFailure.set(number);
+    }
+
+    /** Starts or ends a period in which all calls fail. */
+    public void failEveryCall(boolean fail) {
+        everyCallFails = fail;
     }
 
     /** Whether the error has been thrown. */
@@ -47,6 +53,6 @@ public final class FailingTime implements TimeSource {
     }
 
     private void count() {
-        if (untilFailure.decrementAndGet() == 0) throw new InjectedError();
+        if (everyCallFails || untilFailure.decrementAndGet() == 0) throw new InjectedError();
     }
 }
