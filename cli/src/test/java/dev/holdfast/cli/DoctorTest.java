@@ -187,6 +187,20 @@ class DoctorTest {
         }
     }
 
+    @Test
+    void doesNotPromiseThatLocksSurviveARestartWhenItCannotCheckThat() {
+        try (RedisServer own = RedisServer.start("--appendonly", "yes");
+                CommandProxy older = withVersion(own, "7.2")) {
+            own.command("ACL", "SETUSER", "app", "on", ">secret", "~*", "&*", "+@all", "-acl|dryrun");
+            own.command("ACL", "SETUSER", "default", "-@write");
+
+            Output output = Output.of("doctor", "--redis", as("app", older));
+
+            assertThat(output.exitCode()).isZero();
+            assertThat(output.text()).contains("appendonly is on").doesNotContain("survive");
+        }
+    }
+
     private static CommandProxy withVersion(RedisServer real, String version) {
         return CommandProxy.replacingReplies(
                 real, reply -> reply.replaceFirst("redis_version:\\d\\.\\d", "redis_version:" + version));
