@@ -90,9 +90,10 @@ final class PlainLockRule {
 
     /** The server has granted the name to a waiter, who has to confirm that. */
     void granted(SimulatedProcess process, String name, Kind kind) {
-        // While a quorum member is being replaced, waiters get a vote that the holder's member list does not include.
-        boolean isSpareVote =
-                simulation.replaced >= 0 && simulation.checker.state(name).isBelievedHeld();
+        // A quorum's holder may lack the vote of a member that it could not reach, or does not list.
+        // Waiters pass that vote around, and cannot be served before the hold ends.
+        boolean isSpareVote = simulation.scenario == Scenario.QUORUM
+                && simulation.checker.state(name).isBelievedHeld();
         Waiter waiter = new Waiter(process, name, kind);
         if (!simulation.faults.mild() || !process.isWell(1) || outageWithin(process, simulation.longestLease()) > 0)
             unusedGrants.remove(waiter);
