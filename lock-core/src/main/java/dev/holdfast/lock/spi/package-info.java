@@ -1,6 +1,6 @@
 /**
- * The service provider interfaces of the locks, for those who add a store or test in virtual time. Applications do not
- * need them.
+ * The service provider interfaces of the locks, for those who add a store or test in virtual time. Applications also use
+ * {@link dev.holdfast.lock.spi.Kind}, which says what a name stands for, such as a lock or a semaphore.
  *
  * <p>{@link dev.holdfast.lock.spi.LeaseStore} keeps the leases: in a Redis server, in memory, in a quorum of servers or
  * in a simulator. {@link dev.holdfast.lock.spi.TimeSource} is the only clock and timer that the lock engine uses.
