@@ -204,8 +204,9 @@ public abstract class BarrierContract extends MeetingContract {
         Guest deaf = guest();
         deaf.wire().mute();
         CompletionStage<Passage> wait = barrier(deaf, 2).awaitAsync("a");
+        hasArrived(deaf);
         await(barrier(guest(), 2).awaitAsync("b"));
-        await(wait);
+        endsWithTheNextPoll(deaf, wait, LEASE.dividedBy(3));
     }
 
     @Test

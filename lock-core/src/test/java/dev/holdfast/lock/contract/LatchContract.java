@@ -109,7 +109,7 @@ public abstract class LatchContract extends MeetingContract {
         CompletionStage<Void> wait = deaf.meetings().latch(name, 1).awaitAsync();
         asks(deaf);
         guest().meetings().latch(name, 1).countDown("a");
-        await(wait);
+        endsWithTheNextPoll(deaf, wait, Duration.ofSeconds(1));
     }
 
     @Test

@@ -1,8 +1,11 @@
 package dev.holdfast.lock.contract;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.holdfast.lock.meeting.Meetings;
 import dev.holdfast.lock.testing.FaultyMeetingStore;
 import dev.holdfast.lock.testing.TestSeed;
+import dev.holdfast.lock.testing.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,6 +98,19 @@ public abstract class MeetingContract {
 
     protected static boolean isDone(CompletionStage<?> stage) {
         return stage.toCompletableFuture().isDone();
+    }
+
+    /** Asserts that one poll ends a wait whose notification was lost. The interval is checked in virtual time only. */
+    protected void endsWithTheNextPoll(Guest guest, CompletionStage<?> wait, Duration interval) {
+        int before = guest.wire().questions();
+        if (world.time() instanceof VirtualTime) {
+            assertThat(isDone(wait)).as("done without a poll").isFalse();
+            world.passes(interval);
+            assertThat(isDone(wait)).as("done after one poll interval").isTrue();
+        }
+        await(wait);
+        // In real time, the poll may have been sent before this method was called.
+        assertThat(guest.wire().questions() - before).as("polls").isLessThanOrEqualTo(1);
     }
 
     /** Waits until the client has sent another request to the store. */
