@@ -3,6 +3,8 @@ package dev.holdfast.testing;
 import dev.holdfast.counter.contract.AtomicCounterContract;
 import dev.holdfast.counter.contract.BoundedCounterContract;
 import dev.holdfast.counter.contract.BufferedCounterContract;
+import dev.holdfast.counter.contract.ChangedLimitContract;
+import dev.holdfast.counter.contract.ChangedMaximumContract;
 import dev.holdfast.counter.contract.CounterBinding;
 import dev.holdfast.counter.contract.CounterFixture;
 import dev.holdfast.counter.contract.CounterStoreContract;
@@ -48,4 +50,8 @@ class TestServerCounterContracts {
     static class VersionedValue extends VersionedValueContract implements OnTestServer {}
 
     static class WindowedCounter extends WindowedCounterContract implements OnTestServer {}
+
+    static class ChangedLimit extends ChangedLimitContract implements OnTestServer {}
+
+    static class ChangedMaximum extends ChangedMaximumContract implements OnTestServer {}
 }
