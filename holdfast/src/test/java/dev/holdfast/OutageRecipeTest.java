@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.redis.testing.RedisServer;
+import dev.holdfast.rig.ManualCompiler;
 import java.io.IOException;
 import java.lang.reflect.Method;
-import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.tools.ToolProvider;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -45,12 +44,7 @@ class OutageRecipeTest {
     static void compile(@TempDir Path folder) throws IOException, ReflectiveOperationException {
         Matcher example = EXAMPLE.matcher(Files.readString(Path.of("../docs/features/locks.md")));
         assertThat(example.find()).isTrue();
-        String source = Files.writeString(folder.resolve("InvoiceHandler.java"), example.group(1))
-                .toString();
-        String classPath = System.getProperty("java.class.path");
-        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", "-cp", classPath, source))
-                .isZero();
-        loader = new URLClassLoader(new URL[] {folder.toUri().toURL()}, OutageRecipeTest.class.getClassLoader());
+        loader = ManualCompiler.load(folder, "InvoiceHandler", example.group(1));
         handle = loader.loadClass("InvoiceHandler").getMethod("handle", Holdfast.class, long.class, Runnable.class);
     }
 

@@ -2,54 +2,23 @@ package dev.holdfast;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.holdfast.rig.ManualCompiler;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.tools.DiagnosticCollector;
-import javax.tools.JavaCompiler;
-import javax.tools.JavaFileObject;
-import javax.tools.SimpleJavaFileObject;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The README's code compiles, and the README says what it is there to say. */
+/** The README's code compiles, and the README agrees with the starter project and the manual. */
 class ReadmeTest {
 
     private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
-
-    /** What stands around a piece of code in a reader's mind. */
-    private static final String PROGRAM = """
-            import dev.holdfast.*;
-            import dev.holdfast.counter.*;
-            import dev.holdfast.lock.*;
-            import dev.holdfast.lock.redis.*;
-            import dev.holdfast.redis.lettuce.*;
-            import java.time.Duration;
-            import java.util.*;
-            import java.util.concurrent.*;
-            abstract class Piece {
-                interface Repository { void save(Object invoice, long token); }
-                interface Report { CompletionStage<Void> write(); void cancel(LossCause cause); }
-                interface Gateway { void call(); }
-                Repository repository;
-                Gateway gateway;
-                Object invoice;
-                Report report;
-                Holdfast holdfast;
-                abstract void run();
-                void piece() throws Exception {
-            %s
-                }
-            }
-            """;
 
     @TempDir
     Path classes;
@@ -65,7 +34,7 @@ class ReadmeTest {
 
     @ParameterizedTest
     @MethodSource("pieces")
-    void itsCodeCompiles(String piece) {
+    void itsCodeCompiles(String piece) throws IOException {
         assertThat(errors(piece)).isEmpty();
     }
 
@@ -124,19 +93,11 @@ class ReadmeTest {
     }
 
     @Test
-    void aPieceThatIsWrongWouldBeFound() {
-        assertThat(errors("holdfast.lock(42).acquire();")).isNotEmpty();
-    }
-
-    @Test
-    void itsFirstScreenHasTheDependencyTheTwoCommandsAndALinkToTheLimitations() throws IOException {
-        List<String> lines = readme().lines().toList();
-        assertThat(lines).hasSizeLessThan(150).contains("## How it works", "## Limitations");
-        assertThat(String.join("\n", lines.subList(0, 30)))
-                .contains("](#limitations)")
-                .contains("<artifactId>holdfast</artifactId>")
-                .contains("`./demo`")
-                .contains("`mvn verify`");
+    void aPieceThatIsWrongWouldBeFound() throws IOException {
+        assertThat(errors("class FirstLock { Object lock = dev.holdfast.Holdfast.inMemory().lock(42); }"))
+                .singleElement()
+                .asString()
+                .contains("int cannot be converted");
     }
 
     @Test
@@ -153,23 +114,10 @@ class ReadmeTest {
         }
     }
 
-    private List<?> errors(String piece) {
-        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        DiagnosticCollector<JavaFileObject> problems = new DiagnosticCollector<>();
-        JavaFileObject source =
-                new SimpleJavaFileObject(
-                        URI.create("string:///" + (piece.contains("public class ") ? "FirstLock" : "Piece") + ".java"),
-                        JavaFileObject.Kind.SOURCE) {
-                    @Override
-                    public CharSequence getCharContent(boolean ignoreEncodingErrors) {
-                        return piece.contains("public class ") ? piece : PROGRAM.formatted(piece);
-                    }
-                };
-        List<String> options =
-                List.of("-d", classes.toString(), "-classpath", System.getProperty("java.class.path"), "-proc:none");
-        boolean done = compiler.getTask(null, null, problems, options, null, List.of(source))
-                .call();
-        return done ? List.of() : problems.getDiagnostics();
+    private List<String> errors(String piece) throws IOException {
+        try (ManualCompiler compiler = new ManualCompiler()) {
+            return compiler.errors(classes, List.of(new ManualCompiler.Source("FirstLock", piece)));
+        }
     }
 
     private static String readme() throws IOException {

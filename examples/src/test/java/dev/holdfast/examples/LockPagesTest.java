@@ -9,10 +9,10 @@ import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.fence.JdbcFenceGate;
 import dev.holdfast.lock.fence.StaleTokenException;
 import dev.holdfast.rig.LocalRedis;
+import dev.holdfast.rig.ManualCompiler;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.lang.reflect.Method;
-import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongUnaryOperator;
 import java.util.regex.Pattern;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -149,11 +148,7 @@ final class LockPagesTest {
     /** Compiles the block that declares this class. Only the address of Redis is changed. */
     private URLClassLoader compile(String page, String type) throws IOException {
         String code = block(page, "java", "public class " + type + " ").replace("redis://localhost:6379", server.uri());
-        Path source = Files.writeString(classes.resolve(type + ".java"), code);
-        assertThat(ToolProvider.getSystemJavaCompiler()
-                        .run(null, null, null, "-proc:none", "-cp", CLASS_PATH, source.toString()))
-                .isZero();
-        return new URLClassLoader(new URL[] {classes.toUri().toURL()});
+        return ManualCompiler.load(classes, type, code);
     }
 
     private static String block(String page, String language, String text) throws IOException {

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.Holdfast;
 import dev.holdfast.rig.LocalRedis;
-import java.io.ByteArrayOutputStream;
+import dev.holdfast.rig.ManualCompiler;
 import java.io.IOException;
-import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,7 +14,6 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import javax.tools.ToolProvider;
 
 /** Reads blocks of Java from the manual, and runs them as printed. */
 final class Recipes {
@@ -75,15 +72,8 @@ final class Recipes {
     static List<Object> run(Path directory, Holdfast holdfast, LocalRedis redis, String code) throws Exception {
         Path classes = Files.createTempDirectory(directory, "recipe");
         String imports = IMPORT.matcher(code).results().map(MatchResult::group).collect(Collectors.joining("\n"));
-        Path source = Files.writeString(
-                classes.resolve("Application.java"), APPLICATION.formatted(imports, withoutImports(code)));
-        ByteArrayOutputStream errors = new ByteArrayOutputStream();
-        String classPath = System.getProperty("java.class.path");
-        int exit = ToolProvider.getSystemJavaCompiler()
-                .run(null, null, errors, "-proc:none", "-cp", classPath, source.toString());
-        assertThat(exit).as("%s", errors.toString(StandardCharsets.UTF_8)).isZero();
         try (URLClassLoader loader =
-                new URLClassLoader(new URL[] {classes.toUri().toURL()})) {
+                ManualCompiler.load(classes, "Application", APPLICATION.formatted(imports, withoutImports(code)))) {
             return List.copyOf((List<?>) loader.loadClass("Application")
                     .getMethod("run", Holdfast.class, LocalRedis.class)
                     .invoke(null, holdfast, redis));

@@ -7,17 +7,16 @@ import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.rig.LocalRedis;
+import dev.holdfast.rig.ManualCompiler;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
-import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import javax.tools.ToolProvider;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,12 +75,6 @@ final class JedisQuorumRecipeTest {
         int type = page.indexOf("class JedisQuorum");
         String code = page.substring(page.lastIndexOf("```java\n", type) + 8, page.indexOf("```", type))
                 .replace(".build()", ".longestLease(java.time.Duration.parse(\"" + LEASE + "\")).build()");
-        String source =
-                Files.writeString(classes.resolve("JedisQuorum.java"), code).toString();
-        String classPath = System.getProperty("java.class.path");
-        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", "-cp", classPath, source))
-                .isZero();
-        return new URLClassLoader(
-                new URL[] {classes.toUri().toURL()}, getClass().getClassLoader());
+        return ManualCompiler.load(classes, "JedisQuorum", code);
     }
 }

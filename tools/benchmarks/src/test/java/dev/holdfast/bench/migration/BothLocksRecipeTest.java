@@ -7,15 +7,14 @@ import dev.holdfast.Holdfast;
 import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.Subject;
 import dev.holdfast.rig.LocalRedis;
+import dev.holdfast.rig.ManualCompiler;
 import java.io.IOException;
-import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -109,10 +108,6 @@ final class BothLocksRecipeTest {
     private static URLClassLoader compile(Path classes) throws IOException {
         String page = Files.readString(Path.of("../../docs/reference/migration.md"));
         String block = page.split("```(java)?", 3)[1];
-        Path source = Files.writeString(classes.resolve("Recipe.java"), PROGRAM.replace("CODE", block));
-        String[] arguments = {"-proc:none", "-cp", System.getProperty("java.class.path"), source.toString()};
-        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments))
-                .isZero();
-        return new URLClassLoader(new URL[] {classes.toUri().toURL()}, BothLocksRecipeTest.class.getClassLoader());
+        return ManualCompiler.load(classes, "Recipe", PROGRAM.replace("CODE", block));
     }
 }
