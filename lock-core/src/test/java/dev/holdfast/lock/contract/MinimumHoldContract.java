@@ -41,9 +41,11 @@ public abstract class MinimumHoldContract extends Contract {
 
     @Test
     void aWaiterOfAnotherClientFollowsAfterTheMinimumHold() {
+        Peer holder = peer();
+        Peer other = peer();
         long began = fixture.time().nanos();
-        LockLease lease = peer().take(name, atLeast(0.6));
-        CompletionStage<LockLease> waiter = peer().lock(name, lasting()).acquireAsync();
+        LockLease lease = holder.take(name, atLeast(0.6));
+        CompletionStage<LockLease> waiter = other.lock(name, lasting()).acquireAsync();
         fixture.passes(leases(0.05));
         lease.close();
         assertThat(await(waiter).isHeld()).isTrue();
