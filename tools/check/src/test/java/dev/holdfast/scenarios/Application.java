@@ -15,7 +15,10 @@ interface Application {
         ACQUIRE,
         /** Returns 1 if acquired, otherwise 0. */
         TRY_ACQUIRE,
-        /** Returns 0 if the lease had been lost, -1 if Redis did not reply, otherwise 1. */
+        /**
+         * Returns 0 if the lease had been lost, -1 if Redis did not reply, otherwise 1. A resent release that finds no lease
+         * returns 1, because its first attempt may have removed the lease.
+         */
         RELEASE,
         INCREMENT,
         GET,

@@ -100,7 +100,7 @@ record Scenario(Event event, State state, Connection connection, Primitive primi
     enum Harm {
         SECOND_HOLDER,
         LOST_LEASE,
-        /** A call hung, or threw and is none of the next five. */
+        /** A call hung, was refused a free lock, or threw and is none of the next five. */
         FAILED_CALL,
         /** A call threw while Redis had been unavailable for about 10 s or more. */
         TIMEOUT,
@@ -120,6 +120,7 @@ record Scenario(Event event, State state, Connection connection, Primitive primi
         LATE_WRITE,
         /** An acquisition that had failed was executed later, so the name is taken for nobody. */
         ORPHANED_LOCK,
+        /** Nobody held the name for 20 s, although Redis was available and a client tried to acquire it. */
         BLOCKED_LOCK,
         /** Calls occupy all threads of a pool, so that requests which need no Redis wait too. */
         FULL_POOL

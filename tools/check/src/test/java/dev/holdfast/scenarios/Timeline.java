@@ -21,12 +21,18 @@ record Timeline(Moment losingWrites, Moment begun, Moment over) {
         private final CountDownLatch reached = new CountDownLatch(1);
         private volatile long nanos;
 
+        static Moment now() {
+            Moment now = new Moment();
+            now.reach();
+            return now;
+        }
+
         void reach() {
             nanos = System.nanoTime();
             reached.countDown();
         }
 
-        private String age() {
+        String age() {
             return reached.getCount() > 0
                     ? "not yet"
                     : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos) + " ms ago";

@@ -179,8 +179,7 @@ final class Trial {
             }
         }
         timeline.over().await(Duration.ZERO);
-        Moment end = new Moment();
-        end.reach();
+        Moment end = Moment.now();
         if (isCounter()) readCount(end);
         else if (!witness.harms().containsKey(Harm.BLOCKED_LOCK)) intrude(end);
     }
@@ -266,7 +265,7 @@ final class Trial {
         return scenario.primitive().isCounter();
     }
 
-    /** The subject or the rival. Only the subject's failed calls and lost leases are recorded. */
+    /** The subject or the rival. Only the subject's failed calls and releases are recorded. */
     private final class Actor {
 
         private final Application application;
@@ -304,7 +303,7 @@ final class Trial {
                 return true;
             }
             OptionalLong acquired = call(acquisition);
-            if (acquired.orElse(1) == 0) blame(Harm.BLOCKED_LOCK, "the free lock was refused");
+            if (acquired.orElse(1) == 0) blame(Harm.FAILED_CALL, "the free lock was refused");
             if (acquired.orElse(0) == 0) return false;
             enter();
             MILLISECONDS.sleep(workMillis);
@@ -321,14 +320,19 @@ final class Trial {
         }
 
         private void enter() {
-            witness.enter(this == subject ? "subject" : "rival");
+            witness.enter(role() + " entered (" + timeline.now() + ")");
+        }
+
+        private String role() {
+            return this == subject ? "the subject" : "the rival";
         }
 
         void release() throws InterruptedException {
             witness.leave();
+            Moment called = Moment.now();
             long outcome = call(Operation.RELEASE).orElse(1);
             if (outcome < 0) blame(Harm.UNKNOWN_RELEASE, "no reply");
-            if (outcome == 0) blame(Harm.LOST_LEASE, "reported by the release");
+            if (outcome == 0) blame(Harm.LOST_LEASE, "reported by the release, called " + called.age());
         }
 
         /** A step without which the scenario has no verdict. */
@@ -338,9 +342,8 @@ final class Trial {
 
         /** The result, or empty if the call fails or is overdue. */
         OptionalLong call(Operation operation) throws InterruptedException {
-            Moment called = new Moment();
-            called.reach();
-            Future<Long> result = submit(operation, name);
+            Moment called = Moment.now();
+            CompletableFuture<Long> result = submit(operation, name);
             while (true) {
                 try {
                     return OptionalLong.of(result.get(RETRY_MILLIS, MILLISECONDS));
@@ -352,13 +355,25 @@ final class Trial {
                     return OptionalLong.empty();
                 } catch (TimeoutException e) {
                     if (!isOverdue(called)) continue;
+                    if (operation == Operation.ACQUIRE) return awaitOverdueAcquisition(result);
                     if (operation == Operation.INCREMENT) tally.unknown();
-                    String detail = Scenario.label(operation) + " does not return";
-                    if (operation == Operation.ACQUIRE) witness.record(Harm.BLOCKED_LOCK, detail);
-                    else blame(Harm.FAILED_CALL, detail);
+                    blame(Harm.FAILED_CALL, Scenario.label(operation) + " does not return");
                     return OptionalLong.empty();
                 }
             }
+        }
+
+        /** A long wait is always a harm, but the lock is blocked only if nobody else has used it meanwhile. */
+        private OptionalLong awaitOverdueAcquisition(CompletableFuture<Long> result) throws InterruptedException {
+            while (!result.isDone()) {
+                if (witness.isUnusedFor(LIMIT)) {
+                    witness.record(Harm.BLOCKED_LOCK, role() + "'s acquire does not return");
+                    return OptionalLong.empty();
+                }
+                MILLISECONDS.sleep(WORK_MILLIS);
+            }
+            witness.record(Harm.FAILED_CALL, role() + "'s acquire was overdue (" + timeline.now() + ")");
+            return result.isCompletedExceptionally() ? OptionalLong.empty() : OptionalLong.of(result.join());
         }
 
         private CompletableFuture<Long> submit(Operation operation, String target) {
