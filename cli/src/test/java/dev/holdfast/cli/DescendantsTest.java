@@ -110,7 +110,9 @@ class DescendantsTest {
         scripts.touch("go");
         assertThat(run.exitCode()).isEqualTo(5);
         assertThat(isHeld()).isFalse();
-        assertThat(run.output()).contains("has left " + scripts.pid("daemon.pid"), "running without the lock");
+        // The message also names the job if that has exited during the scan.
+        String daemon = scripts.pid("daemon.pid") + " (daemon)";
+        assertThat(run.output()).containsSubsequence("has left ", daemon, "running without the lock");
     }
 
     /** The lease leaves a grace period of two seconds at most, and the cleanup takes longer. */
