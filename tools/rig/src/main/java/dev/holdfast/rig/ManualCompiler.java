@@ -7,6 +7,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import javax.tools.Diagnostic;
 import javax.tools.DiagnosticCollector;
@@ -54,15 +55,18 @@ public final class ManualCompiler implements AutoCloseable {
     /** Compiles the files into the directory, or throws an {@link AssertionError} with the compiler's errors. */
     public static void compile(Path directory, List<Source> sources) throws IOException {
         try (ManualCompiler compiler = new ManualCompiler()) {
-            List<String> errors = compiler.errors(directory, sources);
-            if (!errors.isEmpty())
-                throw new AssertionError("cannot compile "
-                        + sources.stream().map(Source::name).toList() + ":\n" + String.join("\n", errors));
+            // Quotes each line, because a line number in generated code does not lead to the page.
+            List<String> errors = compiler.errors(directory, sources, Object::toString);
+            if (!errors.isEmpty()) throw new AssertionError("cannot compile:\n" + String.join("\n", errors));
         }
     }
 
     /** Compiles the files into the directory, and returns each error as {@code LINE: MESSAGE}. */
     public List<String> errors(Path directory, List<Source> sources) {
+        return errors(directory, sources, error -> error.getLineNumber() + ": " + error.getMessage(Locale.ROOT));
+    }
+
+    private List<String> errors(Path directory, List<Source> sources, Function<Diagnostic<?>, String> format) {
         DiagnosticCollector<JavaFileObject> problems = new DiagnosticCollector<>();
         // Spring's expressions need the names of parameters.
         List<String> options = List.of(
@@ -72,7 +76,7 @@ public final class ManualCompiler implements AutoCloseable {
                 compiler.getTask(null, files, problems, options, null, units).call();
         List<String> errors = problems.getDiagnostics().stream()
                 .filter(problem -> problem.getKind() == Diagnostic.Kind.ERROR)
-                .map(problem -> problem.getLineNumber() + ": " + problem.getMessage(Locale.ROOT))
+                .map(format)
                 .toList();
         if (!compiled && errors.isEmpty()) throw new IllegalStateException("the compiler failed without a diagnostic");
         return errors;
