@@ -4,8 +4,13 @@ import dev.holdfast.lock.DistributedLock
 import dev.holdfast.lock.LeaseLostException
 import dev.holdfast.lock.LockLease
 import dev.holdfast.lock.Locks
+import dev.holdfast.lock.LossCause
+import dev.holdfast.lock.MultiLease
+import dev.holdfast.lock.MultiLock
+import dev.holdfast.lock.ReleaseOutcome
 import dev.holdfast.lock.memory.InMemoryLeaseStore
 import dev.holdfast.lock.spi.TimeSource
+import java.util.concurrent.CompletableFuture
 import java.util.concurrent.Executor
 import java.util.concurrent.LinkedBlockingQueue
 import java.util.concurrent.TimeUnit
@@ -16,6 +21,7 @@ import org.assertj.core.api.Assertions.assertThat
 import org.junit.jupiter.api.AfterEach
 import org.junit.jupiter.api.Test
 import org.junit.jupiter.api.Timeout
+import org.mockito.Mockito.mock
 
 /** What happens to a lease between its grant and the moment at which a busy dispatcher resumes the coroutine. */
 @Timeout(30)
@@ -68,6 +74,20 @@ class LostBeforeTheBlockTest {
         val result =
             resumedAfter({ wallStep = TimeUnit.MINUTES.toMillis(1) }) { locks.lock("a").withLock { it.isHeld } }
         assertThat(result.getOrThrow()).isFalse()
+    }
+
+    @Test
+    fun `a block starts on a strict mock of a MultiLease`() {
+        val lease =
+            mock(MultiLease::class.java) { call ->
+                when (call.method.name) {
+                    "whenLost" -> CompletableFuture<LossCause>()
+                    "releaseAsync" -> CompletableFuture.completedFuture(ReleaseOutcome.RELEASED)
+                    else -> throw AssertionError("not stubbed: ${call.method}")
+                }
+            }
+        val lock = mock(MultiLock::class.java) { CompletableFuture.completedFuture(lease) }
+        assertThat(runBlocking { lock.withLock { "ran" } }).isEqualTo("ran")
     }
 
     @Test
