@@ -4,15 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
 import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.core.io.support.SpringFactoriesLoader;
+import org.springframework.transaction.ReactiveTransaction;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import reactor.core.publisher.Mono;
 
 /** What Spring's compiler for native images is told. */
 class HoldfastRuntimeHintsTest {
+
+    @ParameterizedTest
+    @ValueSource(classes = {Mono.class, ReactiveTransaction.class, TransactionSynchronizationManager.class})
+    void nativeImagesFindTheTypesThatEnableACheck(Class<?> type) {
+        RuntimeHints hints = new RuntimeHints();
+        new HoldfastRuntimeHints().registerHints(hints, getClass().getClassLoader());
+        assertThat(RuntimeHintsPredicates.reflection().onType(type)).accepts(hints);
+    }
 
     @Test
     void nativeImagesHaveAllScripts() throws IOException {
