@@ -1,0 +1,91 @@
+package dev.holdfast.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.holdfast.Holdfast;
+import dev.holdfast.lock.Lease;
+import dev.holdfast.lock.testing.Logs;
+import dev.holdfast.redis.testing.RedisServer;
+import dev.holdfast.spring.boot.HoldfastAutoConfiguration;
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.http.ResponseEntity;
+import org.springframework.util.ClassUtils;
+
+/** Uses a JVM for each class path: a {@code FilteredClassLoader} would not hide a library from the linker. */
+@Tag("long")
+class OptionalLibrariesTest {
+
+    @ParameterizedTest
+    @CsvSource({
+        "spring-tx,true",
+        "spring-web,true",
+        "spring-webflux,true",
+        "reactor|reactive|lettuce|redisson|rxjava,false"
+    })
+    void anApplicationWithoutAnOptionalLibraryStartsAndLocks(String absent, boolean onRedis, @TempDir Path directory)
+            throws Exception {
+        String[] all = System.getProperty("java.class.path").split(File.pathSeparator, -1);
+        List<String> kept = Arrays.stream(all)
+                .filter(entry -> !new File(entry).getName().matches("(" + absent + ").*"))
+                .toList();
+        assertThat(kept).hasSizeLessThan(all.length);
+        Path output = directory.resolve("output");
+        Process application = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-Dholdfast.uri=" + (onRedis ? RedisServer.shared().uri() : ""),
+                        "-cp",
+                        String.join(File.pathSeparator, kept),
+                        Application.class.getName())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        try {
+            assertThat(application.waitFor(2, TimeUnit.MINUTES)).isTrue();
+            assertThat(application.exitValue()).as(Files.readString(output)).isZero();
+        } finally {
+            application.destroyForcibly();
+        }
+    }
+
+    static class Application {
+        @Locked("optional")
+        public Object respond() {
+            return ClassUtils.isPresent("org.springframework.http.ResponseEntity", null)
+                    ? ResponseEntity.ok("text")
+                    : "text";
+        }
+
+        public static void main(String[] args) {
+            try (Logs logs = Logs.of("dev.holdfast");
+                    AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
+                // Lettuce needs Reactor.
+                if (System.getProperty("holdfast.uri").isEmpty())
+                    context.registerBean(Holdfast.class, () -> Holdfast.inMemory());
+                context.register(Application.class, HoldfastAutoConfiguration.class);
+                context.refresh();
+                assertThat(context.getBean(Application.class).respond())
+                        .asString()
+                        .contains("text");
+                boolean held = context.getBean(LockTemplate.class).call("optional", Lease::isHeld);
+                assertThat(held).isTrue();
+                context.getBean(Holdfast.class)
+                        .lock("optional")
+                        .acquireUninterruptibly()
+                        .close();
+                // The client logs a listener's linkage error instead of throwing it.
+                assertThat(logs.warnings()).noneMatch(warning -> warning.contains("NoClassDefFoundError"));
+            }
+        }
+    }
+}
