@@ -12,15 +12,26 @@ import org.springframework.aot.hint.predicate.RuntimeHintsPredicates;
 import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.core.io.support.SpringFactoriesLoader;
+import org.springframework.http.HttpEntity;
 import org.springframework.transaction.ReactiveTransaction;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.web.reactive.function.server.EntityResponse;
+import reactor.core.Fuseable;
 import reactor.core.publisher.Mono;
 
 /** What Spring's compiler for native images is told. */
 class HoldfastRuntimeHintsTest {
 
     @ParameterizedTest
-    @ValueSource(classes = {Mono.class, ReactiveTransaction.class, TransactionSynchronizationManager.class})
+    @ValueSource(
+            classes = {
+                Fuseable.class,
+                Mono.class,
+                HttpEntity.class,
+                EntityResponse.class,
+                ReactiveTransaction.class,
+                TransactionSynchronizationManager.class
+            })
     void nativeImagesFindTheTypesThatEnableACheck(Class<?> type) {
         RuntimeHints hints = new RuntimeHints();
         new HoldfastRuntimeHints().registerHints(hints, getClass().getClassLoader());
