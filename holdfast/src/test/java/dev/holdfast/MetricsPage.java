@@ -31,8 +31,8 @@ final class MetricsPage {
 
             ## Setup
 
-            Micrometer is an optional dependency. The [Spring Boot starter](spring/setup.md) registers the meters automatically. Otherwise, add
-            `io.micrometer:micrometer-core` and a registry, and register the meters you need. Here `registry` is your `MeterRegistry`,
+            Micrometer is an optional dependency. The [Spring Boot starter](spring/setup.md) registers the meters only for the client that it creates.
+            For any other client, add `io.micrometer:micrometer-core` and a registry, and register the meters you need. Here `registry` is your `MeterRegistry`,
             `observations` is your `ObservationRegistry`, and `lock` is the lock of an election:
 
             ```java
