@@ -229,6 +229,24 @@ tests:
           - labels: '{alertname="HoldfastStreamStands", group="orders"}'
             value: 1
 
+  - name: a process that pushes through OTLP was paused, and its stream is stalled
+    interval: 1m
+    input_series:
+      - series: 'holdfast_lock_renewal_lag_max_seconds{job="shop", instance="a", kind="lock", group="orders"}'
+        values: '0.4 0.4 2.5'
+      - series: 'holdfast_sequencer_standing_max_seconds{job="shop", instance="a", group="orders"}'
+        values: '0 60 120'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - labels: '{alertname="HoldfastRenewalLate"}'
+            value: 1
+          - labels: '{alertname="HoldfastStreamStands"}'
+            value: 1
+
   - name: a job hangs, and a run is skipped every minute
     interval: 1m
     input_series:

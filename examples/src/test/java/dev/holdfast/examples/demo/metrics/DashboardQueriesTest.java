@@ -126,6 +126,21 @@ final class DashboardQueriesTest {
                 .verify(directory);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "Longest finished wait, holdfast_lock_acquire",
+        "Renewal lag, holdfast_lock_renewal_lag",
+        "Stalled streams, holdfast_sequencer_standing"
+    })
+    void aMaximumIsShownWhetherItIsScrapedOrPushedThroughOtlp(String panel, String timer) throws Exception {
+        String highest = "max(" + query(panel) + ")";
+        timeline.series(timer + "_seconds_max" + labels("scraped", "order"), "3 3")
+                .series(timer + "_max_seconds" + labels("pushed", "order"), "2 7")
+                .expect(0, highest, 3)
+                .expect(1, highest, 7)
+                .verify(directory);
+    }
+
     @Test
     void theLongestFinishedWaitIsExactAndThenExpires() throws Exception {
         String query = query("Longest finished wait");
