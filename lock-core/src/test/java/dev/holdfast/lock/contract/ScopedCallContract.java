@@ -17,6 +17,7 @@ import dev.holdfast.lock.NotAcquiredException;
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.testing.FaultyStore.Fault;
 import dev.holdfast.lock.testing.FaultyStore.Verb;
+import dev.holdfast.lock.testing.Logs;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Queue;
@@ -280,6 +281,24 @@ public abstract class ScopedCallContract extends Contract {
         assertThat(peer.wire().count(Verb.LEAVE)).isZero();
         assertTaken();
         assertThat(payment.complete("paid")).as("the work was not cancelled").isTrue();
+        isReleasedBy(peer);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFailureAfterTheCallerGaveUpIsLoggedWithItsCause(boolean cancels) {
+        Peer peer = peer();
+        String warning = "the work under '" + name + "' failed after its caller gave up";
+        try (Logs logs = Logs.of("dev.holdfast.lock")) {
+            giveUp(running(peer.lock(name, lasting())), cancels);
+            payment.completeExceptionally(new IOException("declined"));
+            fixture.eventually("the warning", () -> logs.messages().contains(warning));
+            assertThat(logs.warnings())
+                    .filteredOn(text -> text.contains(warning))
+                    .singleElement()
+                    .asString()
+                    .contains("IOException: declined");
+        }
         isReleasedBy(peer);
     }
 

@@ -117,6 +117,17 @@ class SplitVoteTest {
         assertThat(quorum.membersInUse()).isZero();
     }
 
+    @Test
+    void aTryThatIsReleasedBetweenRoundsEndsAsBusyAndNotAsAFailure() {
+        rivalTakes(LEASE, 1, 2);
+        OwnerId owner = new OwnerId("owner", 1, ofSeconds(1));
+        var attempt = client.store.acquire(NAME, owner, LEASE, false);
+        assertThat(attempt).isNotDone();
+        quorum.await(client.store.leave(NAME, owner));
+        assertThat(quorum.await(attempt)).isInstanceOf(Reply.Busy.class);
+        assertThat(rounds()).isOne();
+    }
+
     private void rivalTakes(Duration lease, int... members) {
         for (int member : members) quorum.await(quorum.servers.get(member).data.acquire(NAME, RIVAL, lease, false));
     }
