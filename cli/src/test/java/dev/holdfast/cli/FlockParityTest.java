@@ -144,6 +144,9 @@ class FlockParityTest {
                 Invocation.signal(signal.replace("-", ""), signal.startsWith("-") ? -run.pid() : run.pid());
                 int expected = ++count;
                 eventually(() -> scripts.lines("service.log").size() >= expected);
+                // A shell runs the traps of pending signals by their numbers, not in their order of arrival.
+                if (signal.startsWith("-"))
+                    eventually(() -> scripts.lines("worker.log").size() >= expected);
             }
             scripts.touch("go");
             assertThat(run.exitCode()).as(run.output()).isZero();
