@@ -166,6 +166,33 @@ class RunOnceTest {
         }
     }
 
+    interface Job {
+        @RunOnce(atLeast = "1h")
+        void run(Runnable attempt);
+    }
+
+    static class Retried {
+        @Retryable(maxRetries = 2, delay = 1)
+        public void run(Runnable attempt) {
+            attempt.run();
+        }
+    }
+
+    static class InheritedJob extends Retried implements Job {}
+
+    @Test
+    void allAttemptsRunIfOnlyAnInterfaceOfTheSubclassDeclaresTheJob() {
+        try (AnnotationConfigApplicationContext context = Beans.with(Retries.class, InheritedJob.class)) {
+            AtomicInteger attempts = new AtomicInteger();
+            Runnable failing = () -> {
+                throw new IllegalStateException("attempt " + attempts.incrementAndGet());
+            };
+            assertThatThrownBy(() -> context.getBean(Job.class).run(failing)).hasMessage("attempt 3");
+            context.getBean(Job.class).run(failing);
+            assertThat(attempts).hasValue(3);
+        }
+    }
+
     static class Import {
         final AtomicInteger runs = new AtomicInteger();
 
