@@ -6,8 +6,12 @@ import static org.springframework.test.web.servlet.request.MockMvcRequestBuilder
 import static org.springframework.test.web.servlet.request.MockMvcRequestBuilders.post;
 
 import dev.holdfast.Holdfast;
+import dev.holdfast.lock.testing.Logs;
 import jakarta.servlet.Filter;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
@@ -73,6 +77,43 @@ class InheritedGuardsTest {
             context.getBean(Mailer.class).send(work);
             assertThatThrownBy(() -> context.getBean(Mailer.class).send(work)).isInstanceOf(RateLimitedException.class);
             context.getBean(UnlimitedMailer.class).send(work);
+        }
+    }
+
+    static class Template<R> {
+        public R run(Supplier<R> work) {
+            return work.get();
+        }
+    }
+
+    interface Report {
+        @RunOnce(atLeast = "1h")
+        Optional<String> run(Supplier<Optional<String>> work);
+    }
+
+    public static class DailyReport extends Template<Optional<String>> implements Report {}
+
+    @Test
+    void aSkippedCallReturnsTheEmptyOptionalThatTheInterfaceDeclares() {
+        try (AnnotationConfigApplicationContext context = Beans.with(DailyReport.class)) {
+            Report report = context.getBean(Report.class);
+            assertThat(report.run(() -> Optional.of("sent"))).contains("sent");
+            assertThat(report.run(() -> Optional.of("sent again"))).isEmpty();
+        }
+    }
+
+    interface Rows {
+        @Locked("rows")
+        Stream<String> run(Supplier<Stream<String>> work);
+    }
+
+    public static class LazyRows extends Template<Stream<String>> implements Rows {}
+
+    @Test
+    void aStreamThatOnlyTheInterfaceDeclaresIsReported() {
+        try (Logs logs = Logs.of("dev.holdfast.spring")) {
+            Beans.with(LazyRows.class).close();
+            assertThat(logs.warnings()).anyMatch(warning -> warning.matches("(?s).*Template.run .* beyond its return.*"));
         }
     }
 

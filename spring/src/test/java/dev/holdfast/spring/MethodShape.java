@@ -74,6 +74,10 @@ public enum MethodShape {
             public interface Api { [@A R M(Call call);] }
             class Base { [public R M(Call other) { return Call.run(other); }] }
             public class Bean extends Base implements Api {}"""),
+    INTERFACE_OVER_GENERIC_RESULT("""
+            public interface Api { [@A R M(Call call);] }
+            public class Base<O> { [public O M(Call other) { return Call.run(other); }] }
+            public class Bean extends Base<R> implements Api {}"""),
     INTERFACE_OVER_GENERIC_BASE("""
             public interface Api { [@A R M(Call call);] }
             public class Base<I> { [public R M(I other) { return Call.run(other); }] }
