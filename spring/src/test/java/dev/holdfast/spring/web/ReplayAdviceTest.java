@@ -28,6 +28,7 @@ import reactor.core.publisher.Mono;
 
 /** Which advice of an aspect runs on a replay. Only the class path of the tag "application" has AspectJ. */
 @Tag("application")
+@Tag("long")
 class ReplayAdviceTest {
 
     private static final String PAY = "execution(* pay*(..))";
