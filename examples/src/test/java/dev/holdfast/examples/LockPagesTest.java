@@ -80,6 +80,23 @@ final class LockPagesTest {
     }
 
     @Test
+    void theSqlOfTheConceptsPageRejectsBothUpdatesOfAStaleHolder() throws Exception {
+        String sql = block("start/concepts.md", "sql", "UPDATE");
+        List<String> stale =
+                sql.replace(":token", "7").replace(":amount", "110").lines().toList();
+        List<String> next =
+                sql.replace(":token", "8").replace(":amount", "150").lines().toList();
+        try (Connection database = invoiceOf100();
+                Statement statement = database.createStatement()) {
+            assertThat(statement.executeUpdate(stale.get(0))).isOne();
+            for (String line : next) statement.execute(line);
+            assertThat(statement.executeUpdate(stale.get(2))).isZero();
+            assertThat(statement.executeUpdate(stale.get(0))).isZero();
+            assertThat(amount(database)).isEqualTo(150);
+        }
+    }
+
+    @Test
     void aHolderThatLosesItsLeaseAfterItsReadDoesNotOverwriteTheNextHolder() throws Exception {
         try (URLClassLoader loader = compile("features/fencing.md", "FencedInvoices");
                 Connection database = invoiceOf100()) {
