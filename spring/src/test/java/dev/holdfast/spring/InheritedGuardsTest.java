@@ -113,7 +113,8 @@ class InheritedGuardsTest {
     void aStreamThatOnlyTheInterfaceDeclaresIsReported() {
         try (Logs logs = Logs.of("dev.holdfast.spring")) {
             Beans.with(LazyRows.class).close();
-            assertThat(logs.warnings()).anyMatch(warning -> warning.matches("(?s).*Template.run .* beyond its return.*"));
+            assertThat(logs.warnings())
+                    .anyMatch(warning -> warning.matches("(?s).*Template.run .* beyond its return.*"));
         }
     }
 
