@@ -15,10 +15,22 @@ import java.util.regex.Pattern;
  * @param artifact the Maven coordinates, {@code group:artifact}
  * @param major of the oldest version
  * @param minor of the oldest version
+ * @param recommended the version that a refusal names
  */
-public record ClientVersion(String artifact, int major, int minor) {
+public record ClientVersion(String artifact, int major, int minor, String recommended) {
 
     private static final Pattern NUMBERS = Pattern.compile("(\\d{1,6})\\.(\\d{1,6})");
+
+    /**
+     * Recommends the oldest version.
+     *
+     * @param artifact the Maven coordinates, {@code group:artifact}
+     * @param major of the oldest version
+     * @param minor of the oldest version
+     */
+    public ClientVersion(String artifact, int major, int minor) {
+        this(artifact, major, minor, major + "." + minor);
+    }
 
     /**
      * Refuses a library that is too old. One whose version is unknown, as in a native image, passes.
@@ -35,8 +47,8 @@ public record ClientVersion(String artifact, int major, int minor) {
         if (!numbers.lookingAt()) return;
         int foundMajor = Integer.parseInt(numbers.group(1));
         if (foundMajor < major || (foundMajor == major && Integer.parseInt(numbers.group(2)) < minor))
-            throw new IllegalStateException("Holdfast needs " + artifact + " " + major + "." + minor
-                    + " or later, and the class path has " + version);
+            throw new IllegalStateException(
+                    "Holdfast needs " + artifact + " " + recommended + " or later, and the class path has " + version);
     }
 
     /** Reads the jar that holds the class: another jar may carry a shaded copy of another version. */

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import dev.holdfast.redis.lettuce.LettuceTransport;
 import io.lettuce.core.RedisClient;
+import java.lang.reflect.Field;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,6 +29,18 @@ class ClientVersionTest {
     @ValueSource(strings = {"3.52.0", "3.100.1", "4.0.0-SNAPSHOT", "main"})
     void aLaterOrUnknownVersionPasses(String version) {
         assertThatCode(() -> oldest.require(version)).doesNotThrowAnyException();
+    }
+
+    @Test
+    void anOldLettuceIsSentToSixSixAlthoughSixFiveIsAccepted() throws ReflectiveOperationException {
+        Field field = LettuceTransport.class.getDeclaredField("FOR_GIVEN_CLIENT");
+        field.setAccessible(true);
+        ClientVersion lettuce = (ClientVersion) field.get(null);
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> lettuce.require("6.4.2.RELEASE"))
+                .withMessageContaining("lettuce-core 6.6 or later");
+        assertThatCode(() -> lettuce.require("6.5.5.RELEASE")).doesNotThrowAnyException();
     }
 
     @Test

@@ -6,7 +6,7 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
 /** Prints why the client could not be set up. Before Spring Boot's own, which would explain the cause instead. */
-@Order(Ordered.HIGHEST_PRECEDENCE)
+@Order(Ordered.HIGHEST_PRECEDENCE + 1)
 final class StartFailureAnalyzer extends AbstractFailureAnalyzer<HoldfastStartException> {
 
     /** Created by Spring Boot. */
