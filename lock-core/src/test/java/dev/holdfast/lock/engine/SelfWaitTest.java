@@ -61,7 +61,7 @@ class SelfWaitTest {
         assertThat(warningsOf(locks.lock("a")::acquire, locks.lock("a")::acquire))
                 .singleElement()
                 .asString()
-                .contains("'worker' waits for lock 'a'", "asJavaLock()", "outerMethod", "innerMethod")
+                .contains("'worker' waits for lock 'a'", "asJavaLock()", "LockTemplate", "outerMethod", "innerMethod")
                 .as("the source is the logger, not the thread that writes")
                 .contains(SelfWait.class.getName())
                 .doesNotContain("AsyncLog");
@@ -73,7 +73,17 @@ class SelfWaitTest {
                 .singleElement()
                 .asString()
                 .as("a plain lock has no such method")
-                .doesNotContain("asJavaLock()");
+                .doesNotContain("asJavaLock()", "LockTemplate");
+    }
+
+    @Test
+    void aNestedWriteIsNotSentToTheTemplateWhichTakesAnotherLock() throws InterruptedException {
+        var write = locks.readWriteLock("a").writeLock();
+        assertThat(warningsOf(write::acquire, write::acquire))
+                .singleElement()
+                .asString()
+                .contains("asJavaLock()")
+                .doesNotContain("LockTemplate");
     }
 
     @Test
