@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.reactivestreams.Publisher;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -28,6 +29,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.context.request.async.DeferredResult;
 import org.springframework.web.servlet.config.annotation.DelegatingWebMvcConfiguration;
 import org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody;
+import reactor.core.publisher.Mono;
 
 /** Validation, precedence and handlers of inherited methods. Each public class here gets bridge methods to its package-private base. */
 @Timeout(60)
@@ -87,18 +89,39 @@ class InheritedGuardsTest {
     }
 
     interface Report {
-        @RunOnce(atLeast = "1h")
-        Optional<String> run(Supplier<Optional<String>> work);
+        @RunOnce(value = "report:#{#work != null}", atLeast = "1h") // as the implementation names the parameter
+        Optional<String> run(Supplier<Optional<String>> body);
     }
 
     public static class DailyReport extends Template<Optional<String>> implements Report {}
 
     @Test
     void aSkippedCallReturnsTheEmptyOptionalThatTheInterfaceDeclares() {
-        try (AnnotationConfigApplicationContext context = Beans.with(DailyReport.class)) {
+        try (AnnotationConfigApplicationContext context = ProxyKind.CGLIB.withStarter(Holdfast.inMemory())) {
+            context.register(DailyReport.class);
+            context.refresh();
             Report report = context.getBean(Report.class);
             assertThat(report.run(() -> Optional.of("sent"))).contains("sent");
             assertThat(report.run(() -> Optional.of("sent again"))).isEmpty();
+        }
+    }
+
+    interface Feed {
+        @Locked("feed")
+        Publisher<String> run(Supplier<Mono<String>> work);
+    }
+
+    public static class SingleFeed extends Template<Mono<String>> implements Feed {}
+
+    @Test
+    void aWiderReturnTypeOfTheInterfaceDoesNotBreakACallThroughTheClass() {
+        try (AnnotationConfigApplicationContext context = ProxyKind.CGLIB.withStarter(Holdfast.inMemory())) {
+            context.register(SingleFeed.class);
+            context.refresh();
+            assertThat(context.getBean(SingleFeed.class)
+                            .run(() -> Mono.just("news"))
+                            .block())
+                    .isEqualTo("news");
         }
     }
 
