@@ -166,6 +166,26 @@ class RunOnceTest {
         }
     }
 
+    static class Nightly {
+        @RunOnce(value = "nightly", atLeast = "1h")
+        public void run(Runnable work) {
+            work.run();
+        }
+    }
+
+    @Test
+    void aJobRunsIfItsAnnotationIsMovedToTheCallerButNotIfItIsRepeatedThere() {
+        AtomicInteger runs = new AtomicInteger();
+        try (AnnotationConfigApplicationContext repeated = Beans.with(Nightly.class);
+                AnnotationConfigApplicationContext moved = Beans.with(Nightly.class)) {
+            Nightly job = repeated.getBean(Nightly.class);
+            job.run(() -> job.run(runs::incrementAndGet));
+            assertThat(runs).hasValue(0);
+            moved.getBean(Nightly.class).run(runs::incrementAndGet);
+            assertThat(runs).hasValue(1);
+        }
+    }
+
     interface Job {
         @RunOnce(atLeast = "1h")
         void run(Runnable attempt);
