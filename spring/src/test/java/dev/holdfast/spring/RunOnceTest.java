@@ -174,14 +174,14 @@ class RunOnceTest {
     }
 
     @Test
-    void aJobRunsIfItsAnnotationIsMovedToTheCallerButNotIfItIsRepeatedThere() {
+    void aJobIsSkippedIfItsCallerRepeatsTheAnnotation() {
         AtomicInteger runs = new AtomicInteger();
         try (AnnotationConfigApplicationContext repeated = Beans.with(Nightly.class);
-                AnnotationConfigApplicationContext moved = Beans.with(Nightly.class)) {
+                AnnotationConfigApplicationContext single = Beans.with(Nightly.class)) {
             Nightly job = repeated.getBean(Nightly.class);
             job.run(() -> job.run(runs::incrementAndGet));
             assertThat(runs).hasValue(0);
-            moved.getBean(Nightly.class).run(runs::incrementAndGet);
+            single.getBean(Nightly.class).run(runs::incrementAndGet);
             assertThat(runs).hasValue(1);
         }
     }
