@@ -4,7 +4,8 @@ import dev.holdfast.Holdfast;
 import dev.holdfast.spring.ReactiveTransactionTest.Enabled;
 import dev.holdfast.spring.ReactiveTransactionTest.Manager;
 import org.springframework.aop.config.AopConfigUtils;
-import org.springframework.boot.web.context.reactive.AnnotationConfigReactiveWebApplicationContext;
+import org.springframework.beans.BeanUtils;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.util.ClassUtils;
 
@@ -13,8 +14,14 @@ enum ProxyKind {
     CGLIB,
     JDK;
 
+    /** Spring Boot 4 has moved this class. */
+    private static final String CONTEXT = "org.springframework.boot.web."
+            + (SpringBootVersion.getVersion().startsWith("3.") ? "reactive.context" : "context.reactive")
+            + ".AnnotationConfigReactiveWebApplicationContext";
+
     AnnotationConfigApplicationContext withoutStarter() {
-        AnnotationConfigApplicationContext context = new AnnotationConfigReactiveWebApplicationContext();
+        AnnotationConfigApplicationContext context = BeanUtils.instantiateClass(
+                ClassUtils.resolveClassName(CONTEXT, null), AnnotationConfigApplicationContext.class);
         AopConfigUtils.registerAutoProxyCreatorIfNecessary(context);
         if (this == CGLIB) AopConfigUtils.forceAutoProxyCreatorToUseClassProxying(context);
         context.register(Enabled.class);
