@@ -97,8 +97,9 @@ final class NameRecord {
         return !queue.isEmpty();
     }
 
-    int queued() {
-        return queue.size();
+    /** The length of the queue; 0 if nobody polls it any more. */
+    int waiting(long now) {
+        return liveness.isPolled(now) ? queue.size() : 0;
     }
 
     @Nullable

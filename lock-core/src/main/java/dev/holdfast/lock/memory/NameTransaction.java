@@ -150,7 +150,8 @@ final class NameTransaction {
         if (!entry.acceptsSize(size)) throw SemaphoreSizeException.of(name, size, entry.size());
         int actual = entry.size() == 0 ? size : entry.size();
         int free = actual - entry.used();
-        return new Permits(actual, entry.hasQueue() ? Math.min(0, free) : free, entry.queued());
+        int waiting = entry.waiting(now);
+        return new Permits(actual, waiting > 0 ? Math.min(0, free) : free, waiting);
     }
 
     Standing inspect(int limit) {

@@ -19,13 +19,23 @@ final class WaiterLiveness {
     static final long SILENCE_LIMIT = Duration.ofSeconds(6).toNanos();
     static final long LONGEST_TICK = Duration.ofSeconds(2).toNanos();
 
+    /** As in {@code share_permits.lua}, and by the store's clock: an error costs no waiter its position. */
+    private static final long ABANDONED_AFTER = Duration.ofSeconds(12).toNanos();
+
     private final Map<OwnerId, Long> lastAsked = new HashMap<>();
     private long clock;
     private @Nullable Long lastNow;
+    private long lastPoll;
 
     void asked(OwnerId owner, long now) {
         tick(now);
         lastAsked.put(owner, clock);
+        lastPoll = now;
+    }
+
+    /** Whether any waiter has polled recently. Undefined before the first poll. */
+    boolean isPolled(long now) {
+        return now - lastPoll < ABANDONED_AFTER;
     }
 
     boolean isSilent(OwnerId owner, long now) {

@@ -77,6 +77,21 @@ public abstract class SilentWaiterContract extends DeadWaiterContract {
     }
 
     @Test
+    void availablePermitsCountsALivingWaiterAndForgetsACrashedOne() {
+        Peer holder = peer();
+        take(holder, 3, 4, renewed());
+        Peer waiting = peer();
+        queue(waiting, 2, 4);
+        fixture.passes(LONG.multipliedBy(2));
+        assertThat(semaphore(holder, 4).availablePermits()).isZero();
+        waiting.die();
+        fixture.passes(LONG);
+        assertThat(semaphore(holder, 4).availablePermits()).isZero();
+        fixture.passes(Duration.ofSeconds(2));
+        assertThat(semaphore(holder, 4).availablePermits()).isOne();
+    }
+
+    @Test
     void aClockSetForwardMakesNoWaiterLookCrashed() {
         peer().take(name, renewed());
         CompletionStage<LockLease> first = waits(peer());
