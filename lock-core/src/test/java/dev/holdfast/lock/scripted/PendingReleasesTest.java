@@ -68,6 +68,16 @@ class PendingReleasesTest extends Scripted {
         assertThat(store.releaseBatches).contains(100).allMatch(size -> size <= 100);
     }
 
+    /** On a slow link, the renewals of other leases would wait behind a thousand releases. */
+    @Test
+    void requestsForTheSameNamesLeaveTheReleasesInTheirBatches() {
+        for (int i = 0; i < MANY; i++) hold("many" + i, AUTOMATIC);
+        reachable.forEach(LockLease::releaseAsync);
+        for (int i = 0; i < MANY; i++) locks.lock("many" + i).acquireAsync();
+        assertThat(asked("acquire", 0)).hasSize(2 * MANY);
+        assertThat(asked("leave", 0)).hasSizeLessThanOrEqualTo(2 * 100);
+    }
+
     @Test
     @DisplayName("While the store does not answer, the outcome of a thousand releases is known after the patience")
     void manyReleasesWaitForThePatienceAtMost() {
