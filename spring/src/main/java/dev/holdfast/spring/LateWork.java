@@ -23,6 +23,10 @@ final class LateWork {
             "org.springframework.web.servlet.mvc.method.annotation.ResponseBodyEmitter",
             "org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody");
 
+    /** By name, because Spring Boot is optional. */
+    private static final Set<String> RUNNERS =
+            Set.of("org.springframework.boot.ApplicationRunner", "org.springframework.boot.CommandLineRunner");
+
     /** Deeper ones do not matter: nobody unpacks so many. */
     private static final int DEEPEST = 4;
 
@@ -79,5 +83,10 @@ final class LateWork {
         return type == Runnable.class
                 || type.getPackageName().equals("java.util.function")
                 || BaseStream.class.isAssignableFrom(type);
+    }
+
+    /** False for a class that implements a runner: the work to guard may be its creation. */
+    static boolean isRunner(Class<?> type) {
+        return RUNNERS.contains(type.getName());
     }
 }
