@@ -141,6 +141,67 @@ class InheritedGuardsTest {
         }
     }
 
+    interface Store<T> {
+        @RateLimited(value = "store", limit = 1, per = "1h")
+        void save(T value);
+    }
+
+    public static class NumberStore<T extends Number> {
+        public void save(T value) {}
+
+        public void save(String text) {}
+    }
+
+    /** Without the override, a call through the class is not guarded. The manual gives this fix. */
+    public static class IntegerStore extends NumberStore<Integer> implements Store<Integer> {
+        @Override
+        public void save(Integer value) {
+            super.save(value);
+        }
+    }
+
+    @Test
+    void anOverrideGuardsAMethodOfABoundedAndOverloadedBase() {
+        try (AnnotationConfigApplicationContext context = ProxyKind.CGLIB.withStarter(Holdfast.inMemory())) {
+            context.register(IntegerStore.class);
+            context.refresh();
+            IntegerStore store = context.getBean(IntegerStore.class);
+            NumberStore<Integer> base = store;
+            store.save(1);
+            assertThatThrownBy(() -> store.save(2)).isInstanceOf(RateLimitedException.class);
+            assertThatThrownBy(() -> base.save(3)).isInstanceOf(RateLimitedException.class);
+        }
+    }
+
+    static class Sender implements Runnable {
+        @Override
+        @RateLimited(value = "sender", limit = 2, per = "1h")
+        public void run() {}
+    }
+
+    static class Decorator implements Runnable {
+        private final Runnable delegate;
+
+        Decorator(Runnable delegate) {
+            this.delegate = delegate;
+        }
+
+        @Override
+        public void run() {
+            delegate.run();
+        }
+    }
+
+    @Test
+    void aGuardOnOneClassActsOnceBehindADecorator() {
+        try (AnnotationConfigApplicationContext context = Beans.with(Sender.class, Decorator.class)) {
+            Runnable decorator = context.getBean(Decorator.class);
+            decorator.run();
+            decorator.run();
+            assertThatThrownBy(decorator::run).isInstanceOf(RateLimitedException.class);
+        }
+    }
+
     static class ExportBase {
         @PostMapping("/export")
         @Idempotent
