@@ -14,7 +14,7 @@ public record Finding(Level level, String check, String text, String remedy) {
     public enum Level {
         /** All is well. */
         OK,
-        /** Worth knowing; locks are safe. */
+        /** Worth knowing, but no certain problem. */
         NOTE,
         /** Locks fail, or may get lost. */
         PROBLEM

@@ -96,6 +96,21 @@ public final class CommandProxy extends TcpProxy {
         });
     }
 
+    /** As {@link #replacingReplies}, and rejects every script that begins with a shebang, with this error. */
+    public static CommandProxy withoutShebangs(RedisServer server, String words, UnaryOperator<String> replace) {
+        return new CommandProxy(server, new Changes() {
+            @Override
+            public List<String> command(List<String> command) {
+                return command.get(0).equals("EVAL") && command.get(1).startsWith("#!") ? refusal(words) : command;
+            }
+
+            @Override
+            public String reply(String value) {
+                return replace.apply(value);
+            }
+        });
+    }
+
     /** A command whose reply is this error. The server sends it, so that it arrives in the order of the replies. */
     static List<String> refusal(String words) {
         return List.of("EVAL", "return {err = ARGV[1]}", "0", words);
