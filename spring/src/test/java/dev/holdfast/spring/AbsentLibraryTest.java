@@ -17,12 +17,17 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.interceptor.MatchAlwaysTransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
 
 /** Beans whose generic signatures cannot be resolved start as they do without the starter, and keep their advice. */
 @Tag("long")
@@ -55,6 +60,11 @@ class AbsentLibraryTest {
                 }
                 public static class AbsentInABridge extends Overloads implements Runnable {
                     @Transactional("blocking") public void run() {}
+                }
+
+                public static class AbsentParameter implements Runnable {
+                    public void run() {}
+                    private void optional(Absent value) {}
                 }
 
                 public static class Covariant implements Limited { public List<Absent> get() { return List.of(); } }
@@ -107,6 +117,28 @@ class AbsentLibraryTest {
                 context.getBean("bean", Runnable.class).run();
                 assertThat(commits).hasValue(1);
             }
+    }
+
+    @Test
+    void aHandMadeProxyCommitsAlthoughAMethodOfItsTargetNamesAnAbsentClass() throws Exception {
+        try (AnnotationConfigApplicationContext context = ProxyKind.JDK.withStarter(Holdfast.inMemory())) {
+            Object target = shop.loadClass("shop.Beans$AbsentParameter")
+                    .getConstructor()
+                    .newInstance();
+            context.registerBean("bean", Runnable.class, () -> {
+                ProxyFactory factory = new ProxyFactory(target);
+                factory.setInterfaces(Runnable.class);
+                factory.addAdvice(new TransactionInterceptor(
+                        context.getBean("blocking", TransactionManager.class),
+                        new MatchAlwaysTransactionAttributeSource()));
+                return (Runnable) factory.getProxy();
+            });
+            context.refresh();
+            AtomicInteger commits = new AtomicInteger();
+            context.getBean("blocking", Transactions.class).atCommit(commits::incrementAndGet);
+            context.getBean("bean", Runnable.class).run();
+            assertThat(commits).hasValue(1);
+        }
     }
 
     @ParameterizedTest
