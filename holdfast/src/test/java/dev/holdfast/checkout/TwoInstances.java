@@ -1,5 +1,7 @@
 package dev.holdfast.checkout;
 
+import static org.awaitility.Awaitility.await;
+
 import dev.holdfast.Holdfast;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.Script;
@@ -62,11 +64,19 @@ abstract class TwoInstances {
     }
 
     private Holdfast connectThroughProxy(Duration patience) {
-        return Holdfast.builder(proxy.uri())
+        Holdfast client = Holdfast.builder(proxy.uri())
                 .connectTimeout(GENEROUS)
                 .patience(patience)
                 .transport(this::intercept)
                 .connect();
+        // A new client still awaits replies to its own checks of the server, which the proxy could drop in place of a
+        // script's.
+        // Replies arrive in order, so none is pending after this read.
+        await().pollDelay(Duration.ZERO)
+                .atMost(GENEROUS)
+                .ignoreExceptions()
+                .until(client.counter("unused")::get, value -> value == 0);
+        return client;
     }
 
     private RedisTransport intercept(RedisTransport inner) {
