@@ -70,8 +70,7 @@ abstract class TwoInstances {
                 .transport(this::intercept)
                 .connect();
         // A new client still awaits replies to its own checks of the server, which the proxy could drop in place of a
-        // script's.
-        // Replies arrive in order, so none is pending after this read.
+        // script's. Replies arrive in order, so none is pending after this read.
         await().pollDelay(Duration.ZERO)
                 .atMost(GENEROUS)
                 .ignoreExceptions()
