@@ -31,13 +31,13 @@ record SentinelView(
                 of(master, List.of(fields.getOrDefault("ip", ""), fields.getOrDefault("port", ""))));
     }
 
-    private static Map<String, String> fields(List<String> master) {
+    static Map<String, String> fields(List<String> master) {
         Map<String, String> fields = new HashMap<>();
         for (int i = 0; i + 1 < master.size(); i += 2) fields.put(master.get(i), master.get(i + 1));
         return fields;
     }
 
-    private static @Nullable Address listedPrimary(Map<String, String> fields) {
+    static @Nullable Address listedPrimary(Map<String, String> fields) {
         String host = fields.get("ip");
         String port = fields.get("port");
         return host == null || port == null ? null : new Address(host, Integer.parseInt(port));

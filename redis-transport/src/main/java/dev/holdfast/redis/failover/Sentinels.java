@@ -77,6 +77,11 @@ public final class Sentinels implements PrimaryResolver {
         this.timers = new TimerQueue(time);
     }
 
+    /** The address in a reply to {@code SENTINEL MASTER}; null if it has none. During a failover it is that of the old primary. */
+    public static @Nullable Address listedPrimary(List<String> reply) {
+        return SentinelView.listedPrimary(SentinelView.fields(reply));
+    }
+
     @Override
     public CompletionStage<PrimaryStatus> resolve() {
         List<SentinelConnection> sentinels = currentSentinels();

@@ -1,0 +1,172 @@
+package dev.holdfast.redis.redisson;
+
+import static dev.holdfast.redis.testing.SentinelServers.NAME;
+import static dev.holdfast.redis.testing.Stages.outcome;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.holdfast.lock.testing.Logs;
+import dev.holdfast.redis.RedisTransport;
+import dev.holdfast.redis.Script;
+import dev.holdfast.redis.testing.ClientLibrary;
+import dev.holdfast.redis.testing.RedisServer;
+import dev.holdfast.redis.testing.SentinelServers;
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.redisson.Redisson;
+import org.redisson.api.RedissonClient;
+import org.redisson.config.Config;
+import org.redisson.config.SentinelServersConfig;
+import org.redisson.misc.RedisURI;
+
+/** When a transport over Redisson polls the Sentinels itself, and when it uses the primary that Redisson has chosen. */
+@Tag("long")
+@Timeout(120)
+class SentinelDiscoveryTest {
+
+    private static final Script WRITE = Script.of("write", "return {redis.call('INCR', KEYS[1])}");
+    private static final String FALLBACK = "No Sentinel knows the primary";
+
+    private final Deque<AutoCloseable> started = new ArrayDeque<>();
+    private final Logs logs = closedAtTheEnd(Logs.of("dev.holdfast.redis"));
+
+    @AfterEach
+    void stop() throws Exception {
+        while (!started.isEmpty()) started.pop().close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"127.0.0.1", "localhost", "::1"})
+    void aNewPrimaryIsFollowedBeforeRedissonKnowsIt(String host) throws IOException {
+        assumeTrue(!host.equals("::1") || NetworkInterface.getByInetAddress(InetAddress.getByName(host)) != null);
+        RedisServer successor = server();
+        RedisServer sentinel = sentinel(host, server());
+        Config config = config(sentinel);
+        config.useSentinelServers().setScanInterval(3_600_000);
+        RedisTransport transport = transport(redisson(config));
+
+        monitor(sentinel, host, successor);
+
+        until(() ->
+                write(transport) == null && successor.command("EXISTS", "count").equals("1"));
+        assertThat(logs.warnings()).noneMatch(line -> line.contains(FALLBACK));
+    }
+
+    /** After a failover without TLS, Redisson knows only the IP address of its primary. */
+    @Test
+    void aHostNameIsRecognizedAfterRedissonHasChangedItsPrimary() {
+        RedisServer successor = server();
+        RedisServer sentinel = sentinel("localhost", server());
+        RedissonClient client = redisson(config(sentinel));
+        monitor(sentinel, "localhost", successor);
+        until(() -> Primary.of(client).address().port() == successor.port());
+
+        assertThat(write(transport(client))).isNull();
+        assertThat(logs.warnings()).noneMatch(line -> line.contains(FALLBACK));
+    }
+
+    @Test
+    void aUserWithoutThePermissionToPollStillConnectsAndIsWarned() {
+        assumeTrue(!RedisServer.isOlderThanSeven());
+        RedisServer sentinel = sentinel("localhost", server());
+        sentinel.command("ACL", "SETUSER", "default", "-sentinel|master");
+
+        assertThat(write(transport(redisson(config(sentinel))))).isNull();
+        assertThat(logs.warnings())
+                .anyMatch(line -> line.contains("NOPERM") && line.contains("sentinel|master"))
+                .anyMatch(line -> line.contains(FALLBACK));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"127.0.0.1", "localhost"})
+    void aMapperOfIpAddressesIsNotBypassed(String host) throws ReflectiveOperationException {
+        RedisServer primary = server();
+        RedisServer mapped = server();
+        Config config = config(sentinel(host, primary));
+        // Redisson keeps the mapping of a resolved name only if the host changes too.
+        mapAddresses(
+                config.useSentinelServers(),
+                uri -> uri.isIP() && uri.getPort() == primary.port()
+                        ? new RedisURI(uri.getScheme(), "localhost", mapped.port())
+                        : uri);
+
+        assertThat(write(transport(redisson(config)))).isNull();
+        assertThat(mapped.command("EXISTS", "count")).isEqualTo("1");
+        assertThat(logs.warnings()).anyMatch(line -> line.contains(FALLBACK));
+    }
+
+    /** By reflection, because Redisson 3 and 4 have the mapper in different packages. */
+    private static void mapAddresses(SentinelServersConfig servers, UnaryOperator<RedisURI> mapper)
+            throws ReflectiveOperationException {
+        for (Method setter : SentinelServersConfig.class.getMethods())
+            if (setter.getName().equals("setNatMapper"))
+                setter.invoke(
+                        servers,
+                        Proxy.newProxyInstance(
+                                SentinelServersConfig.class.getClassLoader(),
+                                setter.getParameterTypes(),
+                                (proxy, method, arguments) -> mapper.apply((RedisURI) arguments[0])));
+    }
+
+    private RedisServer server() {
+        return closedAtTheEnd(RedisServer.start("--bind", "127.0.0.1", "-::1"));
+    }
+
+    private RedisServer sentinel(String host, RedisServer primary) {
+        return closedAtTheEnd(RedisServer.startSentinel(
+                "sentinel resolve-hostnames yes",
+                "sentinel announce-hostnames yes",
+                "sentinel monitor " + NAME + " " + host + " " + primary.port() + " 2"));
+    }
+
+    private static void monitor(RedisServer sentinel, String host, RedisServer primary) {
+        sentinel.command("SENTINEL", "REMOVE", NAME);
+        assertThat(sentinel.command("SENTINEL", "MONITOR", NAME, host, "" + primary.port(), "2"))
+                .isEqualTo("OK");
+    }
+
+    private static Config config(RedisServer sentinel) {
+        Config config = SentinelServers.config(List.of(sentinel.uri()));
+        config.useSentinelServers().setCheckSentinelsList(false);
+        return config;
+    }
+
+    private RedissonClient redisson(Config config) {
+        RedissonClient client = Redisson.create(config);
+        started.push(() -> ClientLibrary.end(client));
+        return client;
+    }
+
+    private RedisTransport transport(RedissonClient client) {
+        return closedAtTheEnd(RedissonTransport.of(client));
+    }
+
+    private <T extends AutoCloseable> T closedAtTheEnd(T resource) {
+        started.push(resource);
+        return resource;
+    }
+
+    private static Throwable write(RedisTransport transport) {
+        return outcome(transport.eval(WRITE, List.of("count"), List.of()));
+    }
+
+    private static void until(Callable<Boolean> condition) {
+        Awaitility.await().atMost(Duration.ofSeconds(30)).until(condition);
+    }
+}
