@@ -268,7 +268,7 @@ public final class Counters implements AutoCloseable {
         }
 
         /**
-         * The executor for dependents of asynchronous calls, with one task for each answer of the store. Default:
+         * The executor for dependents of asynchronous calls, usually with one task for each answer of the store. Default:
          * daemon threads of the library. A dependent must not wait for another stage of this client; see {@link
          * AtomicCounter}. An executor that runs tasks on the calling thread is suitable only for dependents that never
          * block.
