@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.holdfast.redis.testing.RedisServer;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,10 +75,9 @@ class DescendantsTest {
     void aDetachedWorkerGetsNoSecondSignalWhenEveryProcessGotOne() throws Exception {
         scripts.script("counting", "trap 'echo TERM >>signals' TERM; echo $$ >counting.pid\n" + UNTIL_GO);
         Invocation run = scripts.run("job", "-c", "setsid ./counting & wait");
-        List<String> kill = new ArrayList<>(List.of("kill", "-s", "TERM", "" + scripts.pid("counting.pid")));
-        run.children().forEach(child -> kill.add("" + child.pid()));
-        kill.add("" + run.pid());
-        assertThat(new ProcessBuilder(kill).start().waitFor()).isZero();
+        LongStream.Builder pids = LongStream.builder().add(scripts.pid("counting.pid"));
+        run.children().forEach(child -> pids.add(child.pid()));
+        Invocation.signal("TERM", pids.add(run.pid()).build().toArray());
         eventually(() -> run.output().contains("stays locked for"));
         scripts.touch("go");
         assertThat(run.exitCode()).isEqualTo(128 + 15);

@@ -122,11 +122,11 @@ final class Invocation implements AutoCloseable {
         signal(name, process.pid());
     }
 
-    /** A negative pid names a process group. */
-    static void signal(String name, long pid) throws IOException, InterruptedException {
-        assertThat(new ProcessBuilder("kill", "-s", name, "--", Long.toString(pid))
-                        .start()
-                        .waitFor())
+    /** A negative pid names a process group. Uses the shell's own {@code kill}, because slim images lack the program. */
+    static void signal(String name, long... pids) throws IOException, InterruptedException {
+        StringBuilder command = new StringBuilder("kill -s " + name + " --");
+        for (long pid : pids) command.append(' ').append(pid);
+        assertThat(new ProcessBuilder("sh", "-c", command.toString()).start().waitFor())
                 .isZero();
     }
 

@@ -46,7 +46,7 @@ class RunbookCommandsTest {
     }
 
     private static String run(RedisServer server, String line) {
-        String arguments = line.replaceFirst("^holdfast ", "").replaceFirst(" +#.*", "") + " --redis " + server.uri();
+        String arguments = line.replaceFirst("^holdfast ", "") + " --redis " + server.uri();
         Output output = Output.of(arguments.split(" +", -1));
         assertThat(output.exitCode()).as(output.text()).isZero();
         return output.text();
