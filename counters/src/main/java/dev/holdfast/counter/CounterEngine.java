@@ -47,7 +47,7 @@ final class CounterEngine {
     private final int backlog;
     private final ConcurrentMap<String, CommandPipeline> pipelines = new ConcurrentHashMap<>();
 
-    /** Number of detached pipelines, which are not in {@link #pipelines}. */
+    /** Number of detached pipelines, which are not in {@link #pipelines}, and of {@link Continuations} that delay the close. */
     private final AtomicInteger detached = new AtomicInteger();
 
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
@@ -148,6 +148,12 @@ final class CounterEngine {
         shortestRoundTrip = roundTrip < known ? roundTrip : known + (roundTrip - known) / INERTIA;
     }
 
+    /** The estimated round trip in nanoseconds; 0 before the first reply. */
+    long roundTrip() {
+        long known = shortestRoundTrip;
+        return known == Long.MAX_VALUE ? 0 : known;
+    }
+
     /**
      * Whether waiting calls are worth a command of their own, instead of waiting for the one under way. The longer the
      * round trip and the fewer calls under way, the fewer waiting calls are required. The average wait beyond a call's
@@ -161,12 +167,12 @@ final class CounterEngine {
                 && waiting * roundTrip >= underWay * COMMAND_COST;
     }
 
-    /** A detached pipeline starts. The pipeline that it overtakes is still in use. */
+    /** Detached work starts. The pipeline from which it comes is still in use. */
     void detachedStarted() {
         detached.incrementAndGet();
     }
 
-    /** A detached pipeline is done. */
+    /** Detached work is done. */
     void detachedEnded() {
         detached.decrementAndGet();
         if (isDrained()) drained.complete(null);
