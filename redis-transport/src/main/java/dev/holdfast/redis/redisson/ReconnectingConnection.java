@@ -51,13 +51,14 @@ final class ReconnectingConnection<C extends RedisConnection> {
 
     /** Opens the first connection. Blocks until the attempt's timeout at the longest. */
     void open(ConnectAttempt attempt) {
-        use(attempt.open(() -> Blocking.join(connect.apply(server.client()).toCompletableFuture()), C::closeAsync));
+        use(attempt.open(
+                () -> Blocking.join(server.locate().thenCompose(connect).toCompletableFuture()), C::closeAsync));
     }
 
     /** Opens the first connection without blocking. If that fails there is no second try. */
     CompletionStage<Void> open() {
         try {
-            return connect.apply(server.client()).thenAccept(this::use);
+            return server.locate().thenCompose(connect).thenAccept(this::use);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -113,7 +114,7 @@ final class ReconnectingConnection<C extends RedisConnection> {
         };
         // At a hung server, Redisson's handshake waits for the application's timeouts, which may outlast a lease.
         Subscription timer = TimeSource.system().schedule(RedissonTransport.CONNECT_TIMEOUT.toNanos(), retry);
-        Futures.ask(() -> connect.apply(server.client())).whenComplete((connection, failure) -> {
+        Futures.ask(() -> server.locate().thenCompose(connect)).whenComplete((connection, failure) -> {
             timer.close();
             if (failure != null) retry.run();
             else if (settled.compareAndSet(false, true)) use(connection);

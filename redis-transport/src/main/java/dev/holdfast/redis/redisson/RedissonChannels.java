@@ -183,12 +183,15 @@ final class RedissonChannels implements Channels {
 
     /** Subscribes on a temporary connection for commands. */
     private CompletableFuture<Object> askElsewhere(String channel) {
-        return server.client().connectAsync().toCompletableFuture().thenCompose(connection -> {
-            CompletableFuture<Object> answer =
-                    ask(connection, new RedisCommand<>("SUBSCRIBE"), new ChannelName(channel));
-            TimeSource.system().schedule(attempt.timeout().toNanos(), () -> answer.cancel(false));
-            return answer.whenComplete((confirmed, failure) -> connection.closeAsync());
-        });
+        return server.locate()
+                .thenCompose(RedisClient::connectAsync)
+                .toCompletableFuture()
+                .thenCompose(connection -> {
+                    CompletableFuture<Object> answer =
+                            ask(connection, new RedisCommand<>("SUBSCRIBE"), new ChannelName(channel));
+                    TimeSource.system().schedule(attempt.timeout().toNanos(), () -> answer.cancel(false));
+                    return answer.whenComplete((confirmed, failure) -> connection.closeAsync());
+                });
     }
 
     private static @Nullable RuntimeException refusal(@Nullable Throwable failure) {

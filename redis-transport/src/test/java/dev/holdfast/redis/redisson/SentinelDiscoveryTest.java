@@ -11,6 +11,8 @@ import dev.holdfast.redis.Script;
 import dev.holdfast.redis.testing.ClientLibrary;
 import dev.holdfast.redis.testing.RedisServer;
 import dev.holdfast.redis.testing.SentinelServers;
+import dev.holdfast.rig.FoundServer;
+import dev.holdfast.rig.ServerProcess;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
@@ -95,20 +98,86 @@ class SentinelDiscoveryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "localhost"})
-    void aMapperOfIpAddressesIsNotBypassed(String host) throws ReflectiveOperationException {
+    void aMapperOfIpAddressesIsObeyed(String host) throws ReflectiveOperationException {
         RedisServer primary = server();
         RedisServer mapped = server();
         Config config = config(sentinel(host, primary));
-        // Redisson keeps the mapping of a resolved name only if the host changes too.
-        mapAddresses(
-                config.useSentinelServers(),
-                uri -> uri.isIP() && uri.getPort() == primary.port()
-                        ? new RedisURI(uri.getScheme(), "localhost", mapped.port())
-                        : uri);
+        mapAddress(config, primary, mapped);
 
         assertThat(write(transport(redisson(config)))).isNull();
         assertThat(mapped.command("EXISTS", "count")).isEqualTo("1");
+        assertThat(logs.warnings().stream().anyMatch(line -> line.contains(FALLBACK)))
+                .isEqualTo(host.equals("127.0.0.1"));
+    }
+
+    @Test
+    void aMapperThatChangesOnlyALaterPrimaryIsObeyed() throws ReflectiveOperationException {
+        RedisServer successor = server();
+        RedisServer mapped = server();
+        RedisServer sentinel = sentinel("localhost", server());
+        Config config = config(sentinel);
+        mapAddress(config, successor, mapped);
+        RedisTransport transport = transport(redisson(config));
+
+        monitor(sentinel, "localhost", successor);
+
+        until(() ->
+                write(transport) == null && mapped.command("EXISTS", "count").equals("1"));
+        assertThat(successor.command("EXISTS", "count")).isEqualTo("0");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FAILS", "HANGS"})
+    void aReconnectSurvivesADnsOutage(FakeDns.State outage) {
+        RedisServer primary = server();
+        FakeDns dns = new FakeDns();
+        RedisTransport transport =
+                transport(redisson(config(sentinel("localhost", primary)).setAddressResolverGroupFactory(dns)));
+
+        dns.state = outage;
+        primary.restart();
+
+        until(() -> write(transport) == null);
+        assertThat(logs.warnings()).noneMatch(line -> line.contains(FALLBACK));
+    }
+
+    @Test
+    void aPrimaryThatRestartsWithAnotherIpAddressIsFound() throws IOException {
+        assumeTrue(NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) != null);
+        RedisServer primary = server();
+        FakeDns dns = new FakeDns();
+        RedisTransport transport =
+                transport(redisson(config(sentinel("localhost", primary)).setAddressResolverGroupFactory(dns)));
+
+        dns.state = FakeDns.State.IPV6;
+        primary.close();
+        closedAtTheEnd(new ServerProcess(FoundServer.redisProgram().path()))
+                .runWith(List.of("--bind", "::1", "--port", "" + primary.port(), "--save", ""));
+
+        until(() -> write(transport) == null);
+    }
+
+    @Test
+    void aNameThatLeadsToAnotherServerIsNotFollowed() {
+        RedisServer primary = server();
+        RedisServer sentinel = sentinel("localhost", primary);
+        Config config = config(sentinel);
+        config.useSentinelServers().setScanInterval(3_600_000);
+        RedissonClient client = redisson(config);
+        monitor(sentinel, "localhost", server());
+
+        assertThat(write(transport(client))).isNull();
         assertThat(logs.warnings()).anyMatch(line -> line.contains(FALLBACK));
+    }
+
+    /** Redisson keeps the mapping of a resolved name only if the host changes too. */
+    private static void mapAddress(Config config, RedisServer from, RedisServer to)
+            throws ReflectiveOperationException {
+        mapAddresses(
+                config.useSentinelServers(),
+                uri -> uri.isIP() && uri.getPort() == from.port()
+                        ? new RedisURI(uri.getScheme(), "localhost", to.port())
+                        : uri);
     }
 
     /** By reflection, because Redisson 3 and 4 have the mapper in different packages. */
