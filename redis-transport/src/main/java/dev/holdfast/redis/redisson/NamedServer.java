@@ -46,7 +46,8 @@ final class NamedServer implements Server {
                 .schedule(
                         limit.toNanos(),
                         () -> useLast(result, new TimeoutException("cannot resolve " + announced.host() + " in time")));
-        Futures.ask(() -> primary.resolve(announced)).whenComplete((address, failure) -> {
+        CompletionStage<Address> lookup = Futures.ask(() -> primary.resolve(announced));
+        lookup.whenComplete((address, failure) -> {
             timer.close();
             if (failure != null) {
                 useLast(result, failure);

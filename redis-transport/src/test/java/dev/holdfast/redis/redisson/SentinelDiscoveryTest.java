@@ -13,10 +13,10 @@ import dev.holdfast.redis.testing.RedisServer;
 import dev.holdfast.redis.testing.SentinelServers;
 import dev.holdfast.rig.FoundServer;
 import dev.holdfast.rig.ServerProcess;
+import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -57,7 +57,7 @@ class SentinelDiscoveryTest {
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "localhost", "::1"})
     void aNewPrimaryIsFollowedBeforeRedissonKnowsIt(String host) throws IOException {
-        assumeTrue(!host.equals("::1") || NetworkInterface.getByInetAddress(InetAddress.getByName(host)) != null);
+        assumeTrue(!host.equals("::1") || NetworkInterface.getByInetAddress(NetUtil.LOCALHOST6) != null);
         RedisServer successor = server();
         RedisServer sentinel = sentinel(host, server());
         Config config = config(sentinel);
@@ -143,7 +143,7 @@ class SentinelDiscoveryTest {
 
     @Test
     void aPrimaryThatRestartsWithAnotherIpAddressIsFound() throws IOException {
-        assumeTrue(NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) != null);
+        assumeTrue(NetworkInterface.getByInetAddress(NetUtil.LOCALHOST6) != null);
         RedisServer primary = server();
         FakeDns dns = new FakeDns();
         RedisTransport transport =
