@@ -203,6 +203,8 @@ public final class Counters implements AutoCloseable {
      * Flushes and closes the {@linkplain #buffered buffered counters}, rejects new calls and waits until earlier ones
      * are answered. Each of the two takes at most twice the patience; calls still under way then end by themselves. The
      * store stays open: it is closed by its opener. Idempotent.
+     *
+     * <p>It can return before the dependents of those calls have run. Wait for their stages if the JVM is about to exit.
      */
     @Override
     public void close() {
