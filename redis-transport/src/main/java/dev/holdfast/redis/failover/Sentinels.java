@@ -53,6 +53,7 @@ public final class Sentinels implements PrimaryResolver {
 
     private volatile List<SentinelConnection> sentinels = List.of();
     private volatile boolean closed;
+    private volatile @Nullable Address accepted;
     private volatile @Nullable SentinelPoll latestPoll;
     private volatile Runnable changed = () -> {};
 
@@ -85,9 +86,10 @@ public final class Sentinels implements PrimaryResolver {
     @Override
     public CompletionStage<PrimaryStatus> resolve() {
         List<SentinelConnection> sentinels = currentSentinels();
-        SentinelPoll poll = new SentinelPoll(sentinels.size(), highestEpochSeen.get());
+        SentinelPoll poll = new SentinelPoll(sentinels.size(), highestEpochSeen.get(), accepted);
         CompletionStage<PrimaryStatus> status = poll.result().thenApply(view -> {
             highestEpochSeen.set(view.epoch());
+            accepted = view.status().primary();
             return view.status();
         });
         latestPoll = poll;
