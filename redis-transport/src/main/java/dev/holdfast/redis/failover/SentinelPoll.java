@@ -2,7 +2,6 @@ package dev.holdfast.redis.failover;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.internal.Mutex;
-import dev.holdfast.redis.connection.Address;
 import dev.holdfast.redis.internal.ErrorReply;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
@@ -21,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  * <li>Otherwise the poll waits for all answers, and after a while for a majority.
  * <li>An epoch smaller than one seen before is accepted only at the end, and only from a majority: then the Sentinels
  * were set up anew, or will undo what most of them do not know.
- * <li>Among equal epochs, the address in use wins unless it is suspected down. Sentinels can have different names for one
- * server, and each change of address closes the connections.
  * </ul>
  */
 final class SentinelPoll {
@@ -34,7 +31,6 @@ final class SentinelPoll {
     private final CompletableFuture<SentinelView> result = new CompletableFuture<>();
     private final int sentinels;
     private final long highestEpochSeen;
-    private final @Nullable Address inUse;
     private int answers;
     private int failures;
     private boolean majoritySuffices;
@@ -45,12 +41,10 @@ final class SentinelPoll {
     /**
      * @param sentinels the number of Sentinels
      * @param highestEpochSeen the greatest epoch accepted before; negative if none
-     * @param inUse the address accepted before; null if none
      */
-    SentinelPoll(int sentinels, long highestEpochSeen, @Nullable Address inUse) {
+    SentinelPoll(int sentinels, long highestEpochSeen) {
         this.sentinels = sentinels;
         this.highestEpochSeen = highestEpochSeen;
-        this.inUse = inUse;
     }
 
     CompletableFuture<SentinelView> result() {
@@ -61,15 +55,8 @@ final class SentinelPoll {
     void answered(SentinelView view) {
         update(() -> {
             answers++;
-            if (newest == null || view.epoch() > newest.epoch() || winsTie(view, newest)) newest = view;
+            if (newest == null || view.epoch() > newest.epoch()) newest = view;
         });
-    }
-
-    private boolean winsTie(SentinelView view, SentinelView other) {
-        return view.epoch() == other.epoch()
-                && view.status().primary().equals(inUse)
-                && !view.status().suspectedDown()
-                && !other.status().primary().equals(inUse);
     }
 
     /** Records an answer to an earlier poll. It counts only if its configuration is new, and not towards a majority. */

@@ -53,7 +53,6 @@ public final class Sentinels implements PrimaryResolver {
 
     private volatile List<SentinelConnection> sentinels = List.of();
     private volatile boolean closed;
-    private volatile @Nullable Address accepted;
     private volatile @Nullable SentinelPoll latestPoll;
     private volatile Runnable changed = () -> {};
 
@@ -86,10 +85,9 @@ public final class Sentinels implements PrimaryResolver {
     @Override
     public CompletionStage<PrimaryStatus> resolve() {
         List<SentinelConnection> sentinels = currentSentinels();
-        SentinelPoll poll = new SentinelPoll(sentinels.size(), highestEpochSeen.get(), accepted);
+        SentinelPoll poll = new SentinelPoll(sentinels.size(), highestEpochSeen.get());
         CompletionStage<PrimaryStatus> status = poll.result().thenApply(view -> {
             highestEpochSeen.set(view.epoch());
-            accepted = view.status().primary();
             return view.status();
         });
         latestPoll = poll;

@@ -26,13 +26,13 @@ class SentinelPollTest {
 
     @Test
     void aMajoritySufficesAfterAWhile() {
-        SentinelPoll all = new SentinelPoll(3, OLD.epoch(), null);
+        SentinelPoll all = new SentinelPoll(3, OLD.epoch());
         all.answered(OLD);
         all.answered(OLD);
         assertThat(all.result()).isNotDone();
         all.answered(OLD);
         assertThat(all.result()).isCompletedWithValue(OLD);
-        SentinelPoll two = new SentinelPoll(3, OLD.epoch(), null);
+        SentinelPoll two = new SentinelPoll(3, OLD.epoch());
         two.answered(OLD);
         two.acceptMajority();
         assertThat(two.result()).isNotDone();
@@ -43,7 +43,7 @@ class SentinelPollTest {
     @Test
     @DisplayName("a partitioned Sentinel is not believed, even if it answers first")
     void theNewestConfigurationIsAccepted() {
-        SentinelPoll poll = new SentinelPoll(3, -1, null);
+        SentinelPoll poll = new SentinelPoll(3, -1);
         poll.answered(OLD);
         poll.answered(NEW);
         poll.answered(OLD);
@@ -51,46 +51,15 @@ class SentinelPollTest {
     }
 
     @Test
-    void theAddressInUseWinsOnlyATieAndOnlyWhileItIsUp() {
-        SentinelView alias =
-                new SentinelView(new PrimaryStatus(new Address("alias", 1), false, Duration.ZERO), 4, null);
-        SentinelView down = new SentinelView(new PrimaryStatus(OLD.status().primary(), true, Duration.ZERO), 4, null);
-        assertThat(acceptedWhileOldIsInUse(alias, OLD)).isEqualTo(OLD);
-        assertThat(acceptedWhileOldIsInUse(alias, down)).isEqualTo(alias);
-        assertThat(acceptedWhileOldIsInUse(NEW, OLD)).isEqualTo(NEW);
-        assertThat(acceptedWhileOldIsInUse(down, OLD))
-                .as("the suspicion is kept")
-                .isEqualTo(down);
-    }
-
-    private static SentinelView acceptedWhileOldIsInUse(SentinelView first, SentinelView second) {
-        SentinelPoll poll = new SentinelPoll(2, -1, OLD.status().primary());
-        poll.answered(first);
-        poll.answered(second);
-        return poll.result().getNow(null);
-    }
-
-    @Test
-    void sentinelsThatDisagreeInOneEpochDoNotMoveAClient() {
-        FakeSentinelGroup group = new FakeSentinelGroup();
-        FakeSentinelGroup.Client client = group.client();
-        group.next.isReplica = false;
-        group.sentinels.get(0).announce(group.next, 1);
-        group.advance(5_000);
-        assertThat(client.renew()).isNotCompletedExceptionally();
-        assertThat(group.next.commands).isZero();
-    }
-
-    @Test
     void aNewerEpochIsAcceptedAtOnce() {
-        SentinelPoll poll = new SentinelPoll(3, OLD.epoch(), null);
+        SentinelPoll poll = new SentinelPoll(3, OLD.epoch());
         poll.answered(NEW);
         assertThat(poll.result()).isCompletedWithValue(NEW);
     }
 
     @Test
     void anOlderEpochIsNotAcceptedEarly() {
-        SentinelPoll poll = new SentinelPoll(3, NEW.epoch(), null);
+        SentinelPoll poll = new SentinelPoll(3, NEW.epoch());
         poll.answered(OLD);
         poll.answered(OLD);
         poll.acceptMajority();
@@ -101,7 +70,7 @@ class SentinelPollTest {
 
     @Test
     void anOlderEpochOfAMajorityIsAcceptedAtTheEnd() {
-        SentinelPoll poll = new SentinelPoll(3, NEW.epoch(), null);
+        SentinelPoll poll = new SentinelPoll(3, NEW.epoch());
         poll.answered(OLD);
         poll.answered(OLD);
         poll.end();
@@ -111,13 +80,13 @@ class SentinelPollTest {
     @Test
     @DisplayName("the only reachable Sentinel is believed, unless its configuration is older than a known one")
     void theOnlyReachableSentinelIsAcceptedUnlessItsEpochIsOlder() {
-        SentinelPoll fresh = new SentinelPoll(3, OLD.epoch(), null);
+        SentinelPoll fresh = new SentinelPoll(3, OLD.epoch());
         fresh.answered(OLD);
         fresh.failed(SILENT);
         assertThat(fresh.result()).isNotDone();
         fresh.end();
         assertThat(fresh.result()).isCompletedWithValue(OLD);
-        SentinelPoll stale = new SentinelPoll(3, NEW.epoch(), null);
+        SentinelPoll stale = new SentinelPoll(3, NEW.epoch());
         stale.answered(OLD);
         stale.failed(SILENT);
         stale.failed(SILENT);
@@ -127,20 +96,20 @@ class SentinelPollTest {
 
     @Test
     void aRefusalIsReportedIfNoSentinelAnswers() {
-        SentinelPoll poll = new SentinelPoll(3, -1, null);
+        SentinelPoll poll = new SentinelPoll(3, -1);
         poll.failed(SILENT);
         poll.failed(BackendUnavailableException.permanentFailure("ERR No such master with that name", null));
         poll.failed(SILENT);
         assertThat(failure(poll)).hasMessageContaining("No such master");
         assertThat(failure(poll).isTransient()).isFalse();
-        SentinelPoll silence = new SentinelPoll(3, -1, null);
+        SentinelPoll silence = new SentinelPoll(3, -1);
         silence.end();
         assertThat(failure(silence).isTransient()).isTrue();
     }
 
     @Test
     void aPollThatTimesOutNamesTheFailureOfAnotherSentinel() {
-        SentinelPoll poll = new SentinelPoll(3, -1, null);
+        SentinelPoll poll = new SentinelPoll(3, -1);
         poll.failed(BackendUnavailableException.transientFailure("Connection refused", null));
         poll.end();
         assertThat(failure(poll)).hasMessageEndingWith("Connection refused").hasCauseInstanceOf(TimeoutException.class);
