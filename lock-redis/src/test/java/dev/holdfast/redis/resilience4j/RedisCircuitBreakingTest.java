@@ -20,6 +20,7 @@ import dev.holdfast.redis.testing.RedisServer;
 import io.github.resilience4j.circuitbreaker.CallNotPermittedException;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker.State;
+import io.github.resilience4j.circuitbreaker.CircuitBreaker.StateTransition;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ class RedisCircuitBreakingTest {
 
     private final RedisServer server = RedisServer.start();
     private final FaultProxy proxy = new FaultProxy(server);
-    private final List<String> transitions = new CopyOnWriteArrayList<>();
+    private final List<StateTransition> transitions = new CopyOnWriteArrayList<>();
     private final List<AutoCloseable> opened = new ArrayList<>();
     private boolean frozen;
 
@@ -118,9 +119,7 @@ class RedisCircuitBreakingTest {
         opened.add(locks);
         // Scripts that the server knows need one call each.
         takes("warm").close();
-        breaker.getEventPublisher()
-                .onStateTransition(event ->
-                        transitions.add(event.getStateTransition().getToState().name()));
+        breaker.getEventPublisher().onStateTransition(event -> transitions.add(event.getStateTransition()));
     }
 
     private void begin() {
@@ -151,6 +150,11 @@ class RedisCircuitBreakingTest {
         return Awaitility.await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(10));
     }
 
+    /** Resilience4j publishes a transition after the state has changed, and those of different threads in any order. */
+    private void awaitTransitions(StateTransition... expected) {
+        await().untilAsserted(() -> assertThat(transitions).contains(expected));
+    }
+
     private List<CompletableFuture<LockLease>> ask(String name, int times) {
         return IntStream.range(0, times)
                 .mapToObj(i -> locks.lock(name + i, LONG).acquireAsync().toCompletableFuture())
@@ -165,7 +169,8 @@ class RedisCircuitBreakingTest {
         List<CompletableFuture<LockLease>> asked = ask("asked", 4);
         await().until(() -> asked.stream().allMatch(CompletableFuture::isDone));
         assertThat(asked).allSatisfy(each -> assertThat(each).isCompletedExceptionally());
-        assertThat(transitions).startsWith("OPEN");
+        assertThat(breaker.getState()).isNotEqualTo(State.CLOSED);
+        awaitTransitions(StateTransition.CLOSED_TO_OPEN);
     }
 
     private static void assertRejectedByTheBreaker(Throwable failure) {
@@ -227,7 +232,7 @@ class RedisCircuitBreakingTest {
                 return false;
             }
         });
-        assertThat(transitions).endsWith("OPEN", "HALF_OPEN", "CLOSED");
+        awaitTransitions(StateTransition.OPEN_TO_HALF_OPEN, StateTransition.HALF_OPEN_TO_CLOSED);
         assertThat(kept.isHeld()).isTrue();
         assertThat(locks.lock("released").tryAcquire()).isPresent();
     }
@@ -240,9 +245,9 @@ class RedisCircuitBreakingTest {
         // The acquisitions are being undone, which is upkeep and also serves as probes.
         await().until(() -> {
             locks.lock("probe").acquireAsync();
-            return transitions.size() >= 3;
+            return transitions.contains(StateTransition.HALF_OPEN_TO_OPEN);
         });
-        assertThat(transitions).startsWith("OPEN", "HALF_OPEN", "OPEN");
+        assertThat(transitions).doesNotContain(StateTransition.HALF_OPEN_TO_CLOSED);
         thaw();
         await().until(() -> {
             locks.lock("probe").acquireAsync().thenAccept(LockLease::close);
@@ -263,8 +268,7 @@ class RedisCircuitBreakingTest {
         breaker.transitionToHalfOpenState();
         ScriptRunner runner = new ScriptRunner(transport);
         for (int i = 0; i < 2; i++) runner.run(renewals ? probe.asRenewal() : probe, List.of("key"), List.of());
-        await().until(() -> breaker.getState() == State.OPEN);
-        assertThat(transitions).endsWith("HALF_OPEN", "OPEN");
+        awaitTransitions(StateTransition.HALF_OPEN_TO_OPEN);
     }
 
     @Test
@@ -276,7 +280,7 @@ class RedisCircuitBreakingTest {
         proxy.delayReplies(Duration.ofMillis(150));
         List<CompletableFuture<LockLease>> asked = ask("asked", 4);
         await().until(() -> asked.stream().allMatch(CompletableFuture::isDone));
-        assertThat(transitions).containsExactly("OPEN");
+        assertThat(transitions).containsExactly(StateTransition.CLOSED_TO_OPEN);
         assertThat(breaker.getMetrics().getNumberOfFailedCalls()).isZero();
         assertThatThrownBy(() -> locks.lock("new").acquire())
                 .satisfies(RedisCircuitBreakingTest::assertRejectedByTheBreaker);
