@@ -238,8 +238,8 @@ class RedisCircuitBreakingTest {
     }
 
     @Test
-    @DisplayName("a half-open breaker permits few commands, and opens again if they fail")
-    void aHalfOpenBreakerPermitsFewCommands() {
+    @DisplayName("a half-open breaker opens again while the server is frozen, and closes afterwards")
+    void aHalfOpenBreakerClosesOnlyAfterTheOutage() {
         open(COMMAND_TIMEOUT, NEVER);
         opensByAnOutage();
         // The acquisitions are being undone, which is upkeep and also serves as probes.

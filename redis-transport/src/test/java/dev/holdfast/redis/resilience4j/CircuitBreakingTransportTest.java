@@ -93,6 +93,21 @@ class CircuitBreakingTransportTest {
     }
 
     @Test
+    void aHalfOpenBreakerRejectsCommandsBeyondItsProbes() {
+        RedisTransport transport = CircuitBreakingTransport.around(new Answering(CompletableFuture::new), halfOpen());
+        assertThat(transport.evalsha(SCRIPT, List.of(), List.of()))
+                .as("the only probe")
+                .isNotDone();
+        assertThatThrownBy(() -> transport
+                        .evalsha(SCRIPT, List.of(), List.of())
+                        .toCompletableFuture()
+                        .getNow(List.of()))
+                .cause()
+                .isInstanceOf(BackendUnavailableException.class)
+                .hasMessageContaining("is HALF_OPEN");
+    }
+
+    @Test
     void aCommandThatThrowsReleasesItsPermission() {
         CircuitBreaker breaker = halfOpen();
         throwing(breaker, new IllegalStateException("a fault of the test's transport"));
