@@ -179,13 +179,18 @@ public record ConnectAttempt(
         for (Throwable each = failure; each != null; each = each.getCause()) {
             String text = serverError.apply(each);
             if (text != null) return refused(text, summary);
-            refused |= each instanceof SSLException;
+            refused |= each instanceof SSLException && !isHandshakeTimeout(each);
             if (each.getMessage() != null && !(each instanceof CompletionException)) rootCause = each;
         }
         String message = summary + ": " + (rootCause == null ? "unknown cause" : inWords(rootCause));
         return refused
                 ? BackendUnavailableException.permanentFailure(message, failure)
                 : BackendUnavailableException.transientFailure(message, failure);
+    }
+
+    /** Netty reports a stalled server as an SSLException too. By name, because Jedis needs no Netty. */
+    private static boolean isHandshakeTimeout(Throwable failure) {
+        return failure.getClass().getSimpleName().equals("SslHandshakeTimeoutException");
     }
 
     private String inWords(Throwable failure) {

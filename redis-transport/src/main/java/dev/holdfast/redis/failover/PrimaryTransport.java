@@ -36,7 +36,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
@@ -476,8 +475,8 @@ public final class PrimaryTransport implements RedisTransport {
 
     private void recordFailure(Throwable failure) {
         lastFailure = failure;
-        // A poll also times out while the JVM loads classes, and only the attempt's own timeout allows for that.
-        boolean overdue = time.nanos() - connectDeadline >= 0 && !(failure.getCause() instanceof TimeoutException);
+        if (SentinelPoll.isInconclusive(failure)) return;
+        boolean overdue = time.nanos() - connectDeadline >= 0;
         if (overdue || failure instanceof BackendUnavailableException refusal && !refusal.isTransient())
             firstTraits.completeExceptionally(failure);
     }

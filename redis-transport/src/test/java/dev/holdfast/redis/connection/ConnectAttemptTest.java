@@ -11,6 +11,7 @@ import dev.holdfast.redis.failover.PrimaryTransport;
 import dev.holdfast.redis.failover.Sentinels;
 import dev.holdfast.redis.testing.FakeServer;
 import dev.holdfast.redis.testing.Stages;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.ConnectException;
@@ -49,6 +50,15 @@ class ConnectAttemptTest {
                         BackendUnavailableException.class,
                         e -> assertThat(e.isTransient()).isTrue())
                 .hasMessage("cannot connect: no answer within 10 ms");
+    }
+
+    @Test
+    void aTlsHandshakeThatTimesOutIsNoRefusal() {
+        assertThat(attempt(Duration.ofSeconds(1))
+                        .toException(new SslHandshakeTimeoutException("handshake timed out"), "cannot connect"))
+                .isInstanceOfSatisfying(
+                        BackendUnavailableException.class,
+                        e -> assertThat(e.isTransient()).isTrue());
     }
 
     @Test

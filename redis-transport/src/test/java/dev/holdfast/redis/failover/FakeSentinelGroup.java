@@ -114,7 +114,12 @@ final class FakeSentinelGroup {
 
     /** Starts a client that holds a lease, and gives it the time to connect. */
     Client client() {
-        Client client = new Client();
+        return client(sentinels);
+    }
+
+    /** As above, with only these Sentinels in its list. */
+    Client client(List<Sentinel> listed) {
+        Client client = new Client(listed);
         advance(20);
         LeaseHolder holder = names -> client.holds;
         client.transport.subscribe("leases", message -> {}, holder.onResumed(() -> {}));
@@ -132,8 +137,8 @@ final class FakeSentinelGroup {
         final PrimaryTransport transport;
         boolean holds = true;
 
-        private Client() {
-            sentinels.forEach(this::add);
+        private Client(List<Sentinel> listed) {
+            listed.forEach(this::add);
             transport = PrimaryTransport.start(
                     new Sentinels("main", () -> connectors, process),
                     network,

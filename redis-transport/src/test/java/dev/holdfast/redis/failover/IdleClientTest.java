@@ -265,6 +265,55 @@ class IdleClientTest {
     }
 
     @Test
+    void aClientThatStartedWithOneSentinelKeepsThoseThatWereListedLater() {
+        Client late = group.client(group.sentinels.subList(0, 1));
+        group.sentinels.subList(1, 3).forEach(late::add);
+        group.advance(5000);
+        assertServedBy(group.old, late.grant(), 20);
+        late.connectors.subList(1, 3).clear();
+        group.promote(1, 2);
+        group.advance(5000);
+        assertServedBy(group.next, late.grant(), 20);
+    }
+
+    /** The fake Sentinels report no other Sentinel, as one does that has just started. */
+    @Test
+    void oneSentinelIsNoMajorityForAClientThatStartedWithIt() {
+        Client idle = group.client(group.sentinels.subList(0, 1));
+        idle.holds = false;
+        group.advance(60_000);
+        group.sentinels.subList(1, 3).forEach(idle::add);
+        idle.toSentinels.subList(1, 3).forEach(link -> link.roundTrip(Duration.ofMillis(200)));
+        group.promote(1, 2);
+        group.advance(5000);
+        assertServedBy(group.next, idle.grant(), 1000);
+    }
+
+    @Test
+    void formerAddressesDoNotDelayACall() {
+        replaceSentinelsButKeepTheirAddresses(group.old, 1);
+        group.advance(5000);
+        assertServedBy(group.old, client.grant(), 200);
+    }
+
+    @Test
+    void formerAddressesDoNotOutvoteSentinelsThatWereSetUpAnew() {
+        replaceSentinelsButKeepTheirAddresses(group.next, 0);
+        group.promote();
+        group.advance(5000);
+        assertServedBy(group.next, client.grant(), 2000);
+    }
+
+    private void replaceSentinelsButKeepTheirAddresses(FakeSentinelGroup.Server primary, long epoch) {
+        client.toSentinels.forEach(Link::blackhole);
+        for (int number = 21; number <= 23; number++) {
+            FakeSentinelGroup.Sentinel fresh = group.new Sentinel(number);
+            fresh.announce(primary, epoch);
+            client.add(fresh);
+        }
+    }
+
+    @Test
     void oneSilentSentinelDelaysOnlyTheFirstOfRareCalls() {
         client.toSentinels.get(2).blackhole();
         assertServedBy(group.old, client.grant(), 200);

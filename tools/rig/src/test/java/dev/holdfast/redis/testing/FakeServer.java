@@ -31,6 +31,7 @@ public final class FakeServer implements AutoCloseable {
     private final Queue<String> commands = new ConcurrentLinkedQueue<>();
     private final AtomicInteger accepted = new AtomicInteger();
     private volatile @Nullable String cluster;
+    private volatile int primaryPort;
 
     public FakeServer() {
         try {
@@ -52,6 +53,11 @@ public final class FakeServer implements AutoCloseable {
     /** Makes the server report cluster mode. */
     public void isNodeOf(String nodes) {
         cluster = nodes;
+    }
+
+    /** Makes the server name this primary as a Sentinel does, but refuse SENTINEL MASTER in its own words. */
+    public void imitatesSentinelOf(int port) {
+        primaryPort = port;
     }
 
     /** Replies to the next script with this error. */
@@ -107,9 +113,18 @@ public final class FakeServer implements AutoCloseable {
             case "CLUSTER" -> bulk(String.valueOf(cluster));
             case "PING" -> "+PONG\r\n";
             case "CLIENT" -> words.get(1).equals("ID") ? ":7\r\n" : "+OK\r\n";
+            case "SENTINEL" -> primaryPort == 0 ? "+OK\r\n" : sentinel(words.get(1));
             case "WAIT" -> ":1\r\n";
             case "EVALSHA", "EVAL" -> script(words.get(words.size() - 1));
             default -> "+OK\r\n";
+        };
+    }
+
+    private String sentinel(String subcommand) {
+        return switch (subcommand) {
+            case "GET-MASTER-ADDR-BY-NAME" -> "*2\r\n" + bulk("127.0.0.1") + bulk(Integer.toString(primaryPort));
+            case "MASTER" -> "-ERR not offered by this service\r\n";
+            default -> "*0\r\n";
         };
     }
 
