@@ -37,7 +37,9 @@ class NativeImageTest {
 
     private static final Pattern READS_THE_PROCESS = Pattern.compile(String.join(
             "|",
-            "java\\.lang\\.System\\.(nanoTime|currentTimeMillis)",
+            "java\\.lang\\.System\\.(nanoTime|currentTimeMillis|getenv)",
+            "java\\.lang\\.management\\.RuntimeMXBean\\.\\w+",
+            "java\\.util\\.Date\\.<init>",
             "java\\.time\\.\\w+\\.(now|instant|millis)",
             "dev\\.holdfast\\.lock\\.spi\\.TimeSource\\.(nanos|wallMillis)",
             "java\\.lang\\.Math\\.random",

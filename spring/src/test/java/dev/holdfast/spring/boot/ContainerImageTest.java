@@ -16,9 +16,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -70,11 +70,11 @@ class ContainerImageTest {
     @TempDir
     Path directory;
 
-    @Test
-    void aLargeNodeGetsEightEventLoops() throws IOException {
-        try (ChildJvm jvm = start(
-                "-XX:ActiveProcessorCount=96", "--port=" + RedisServer.shared().port())) {
-            assertThat(jvm.await("event-loops", TIMEOUT)).isEqualTo("8");
+    @ParameterizedTest
+    @CsvSource({"-XX:ActiveProcessorCount=96, 8", "-Dio.netty.eventLoopThreads=3, 3"})
+    void lettucesDefaultOfEventLoopsAppliesUpToEight(String option, String expected) throws IOException {
+        try (ChildJvm jvm = start(option, "--port=" + RedisServer.shared().port())) {
+            assertThat(jvm.await("event-loops", TIMEOUT)).isEqualTo(expected);
         }
     }
 
