@@ -8,6 +8,7 @@ import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.redis.testing.RedisServer;
 import dev.holdfast.spring.boot.HoldfastAutoConfiguration;
 import java.io.File;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -18,6 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.http.ResponseEntity;
 import org.springframework.util.ClassUtils;
 
@@ -27,12 +30,13 @@ class OptionalLibrariesTest {
 
     @ParameterizedTest
     @CsvSource({
-        "spring-tx,true",
-        "spring-web,true",
-        "spring-webflux,true",
-        "reactor|reactive|lettuce|redisson|rxjava,false"
+        "spring-tx,uri",
+        "spring-web,uri",
+        "spring-webflux,uri",
+        "reactor|reactive|lettuce|redisson|rxjava,memory",
+        "lettuce,jedis"
     })
-    void anApplicationWithoutAnOptionalLibraryStartsAndLocks(String absent, boolean onRedis, @TempDir Path directory)
+    void anApplicationWithoutAnOptionalLibraryStartsAndLocks(String absent, String client, @TempDir Path directory)
             throws Exception {
         String[] all = System.getProperty("java.class.path").split(File.pathSeparator, -1);
         List<String> kept = Arrays.stream(all)
@@ -43,10 +47,13 @@ class OptionalLibrariesTest {
         Process application = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
-                        "-Dholdfast.uri=" + (onRedis ? RedisServer.shared().uri() : ""),
+                        "-Dholdfast.uri="
+                                + (client.equals("uri") ? RedisServer.shared().uri() : ""),
                         "-cp",
                         String.join(File.pathSeparator, kept),
-                        Application.class.getName())
+                        Application.class.getName(),
+                        client,
+                        RedisServer.shared().uri())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
@@ -55,6 +62,19 @@ class OptionalLibrariesTest {
             assertThat(application.exitValue()).as(Files.readString(output)).isZero();
         } finally {
             application.destroyForcibly();
+        }
+    }
+
+    /** Apart from the application, because Spring Data needs spring-tx. */
+    static final class JedisFactory {
+
+        private JedisFactory() {}
+
+        static void register(AnnotationConfigApplicationContext context, URI server) {
+            context.registerBean(
+                    JedisConnectionFactory.class,
+                    () -> new JedisConnectionFactory(
+                            new RedisStandaloneConfiguration(server.getHost(), server.getPort())));
         }
     }
 
@@ -70,8 +90,8 @@ class OptionalLibrariesTest {
             try (Logs logs = Logs.of("dev.holdfast");
                     AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
                 // Lettuce needs Reactor.
-                if (System.getProperty("holdfast.uri").isEmpty())
-                    context.registerBean(Holdfast.class, () -> Holdfast.inMemory());
+                if (args[0].equals("memory")) context.registerBean(Holdfast.class, () -> Holdfast.inMemory());
+                if (args[0].equals("jedis")) JedisFactory.register(context, URI.create(args[1]));
                 context.register(Application.class, HoldfastAutoConfiguration.class);
                 context.refresh();
                 assertThat(context.getBean(Application.class).respond())
