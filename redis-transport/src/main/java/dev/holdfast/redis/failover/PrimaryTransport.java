@@ -475,9 +475,10 @@ public final class PrimaryTransport implements RedisTransport {
 
     private void recordFailure(Throwable failure) {
         lastFailure = failure;
-        if (SentinelPoll.isInconclusive(failure)) return;
+        boolean refused = failure instanceof BackendUnavailableException refusal && !refusal.isTransient();
         boolean overdue = time.nanos() - connectDeadline >= 0;
-        if (overdue || failure instanceof BackendUnavailableException refusal && !refusal.isTransient())
+        // A poll also times out while the JVM loads classes, and only the attempt's own timeout allows for that.
+        if (SentinelPoll.isInconclusive(failure) ? refused && overdue : refused || overdue)
             firstTraits.completeExceptionally(failure);
     }
 }

@@ -121,6 +121,23 @@ class ConnectAttemptTest {
     }
 
     @Test
+    void theRefusalOfAMinorityEndsTheAttemptAtItsTimeout() {
+        AtomicInteger retries = new AtomicInteger();
+        Supplier<CompletionStage<CommandConnection>> refusing = () -> {
+            retries.incrementAndGet();
+            loadClassesFor(Duration.ofMillis(200));
+            return CompletableFuture.failedFuture(BackendUnavailableException.permanentFailure("wrong password", null));
+        };
+        assertThatThrownBy(() -> connectThrough(
+                        List.of(refusing, ConnectAttemptTest::down), attemptAtStartup(Duration.ofMillis(500))))
+                .hasMessageEndingWith("wrong password")
+                .isInstanceOfSatisfying(
+                        BackendUnavailableException.class,
+                        e -> assertThat(e.isTransient()).isFalse());
+        assertThat(retries).hasValueLessThan(5);
+    }
+
+    @Test
     void theTimeoutNamesTheLastFailure() {
         long now = TimeSource.system().nanos();
         var longAfterStartup = new StartupWork(now - Duration.ofHours(1).toNanos());

@@ -3,6 +3,7 @@ package dev.holdfast.redis.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.lock.BackendUnavailableException;
+import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.redis.Script;
 import dev.holdfast.redis.failover.FakeSentinelGroup.Client;
 import dev.holdfast.redis.failover.FakeSentinelGroup.Execution;
@@ -274,6 +275,30 @@ class IdleClientTest {
         group.promote(1, 2);
         group.advance(5000);
         assertServedBy(group.next, late.grant(), 20);
+    }
+
+    @Test
+    void aGroupOfOneForgetsTheFormerAddressOfItsSentinel() {
+        Client sole = group.client(group.sentinels.subList(0, 1));
+        sole.holds = false;
+        sole.add(group.sentinels.get(1));
+        group.advance(5000);
+        assertServedBy(group.old, sole.grant(), 20);
+        sole.toSentinels.get(0).blackhole();
+        sole.connectors.remove(0);
+        group.advance(5000);
+        assertServedBy(group.old, sole.grant(), 20);
+    }
+
+    @Test
+    void aSentinelThatRefusesBesideOthersIsReportedOnce() {
+        group.sentinels.get(2).refusesPassword = true;
+        try (Logs logs = Logs.of("dev.holdfast.redis")) {
+            for (int i = 0; i < 3; i++) assertServedBy(group.old, client.grant(), 5000);
+            assertThat(logs.warnings())
+                    .filteredOn(line -> line.contains("A Sentinel cannot be used") && line.contains("WRONGPASS"))
+                    .hasSize(1);
+        }
     }
 
     /** The fake Sentinels report no other Sentinel, as one does that has just started. */
