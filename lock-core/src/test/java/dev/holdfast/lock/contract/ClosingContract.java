@@ -240,7 +240,7 @@ public abstract class ClosingContract extends Contract {
         List<CompletionStage<? extends Lease>> waiters =
                 new ArrayList<>(askForAll(peer.locks()).subList(0, 3));
         waiters.add(
-                peer.locks().all(name + "3", name + "5").withOptions(renewed()).acquireAsync());
+                peer.locks().all(name + "3", name + "5").withOptions(lasting()).acquireAsync());
         fixture.passes(leases(0.05));
         close(peer);
         for (CompletionStage<? extends Lease> each : waiters)
@@ -248,7 +248,7 @@ public abstract class ClosingContract extends Contract {
         held.forEach(Lease::close);
         List<Lease> next = takeAll(peer());
         assertThat(next).allMatch(Lease::isHeld);
-        assertThat(await(peer().lock(name + "5", renewed()).acquireAsync()).isHeld())
+        assertThat(await(peer().lock(name + "5", lasting()).acquireAsync()).isHeld())
                 .isTrue();
     }
 

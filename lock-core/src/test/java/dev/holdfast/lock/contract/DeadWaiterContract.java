@@ -64,16 +64,16 @@ public abstract class DeadWaiterContract extends PermitContract {
             "a writer or a large request whose process stands still, with its connections open, blocks nobody for long")
     protected void aWaiterThatStandsStillBlocksNobodyForLong() {
         LockLease reading =
-                await(peer().readWriteLock(name, renewed()).readLock().acquireAsync());
+                await(peer().readWriteLock(name, lasting()).readLock().acquireAsync());
         var held = take(peer(), 2, 4);
         Peer still = peer();
         CompletionStage<LockLease> writing =
-                still.readWriteLock(name, renewed()).writeLock().acquireAsync();
+                still.readWriteLock(name, lasting()).writeLock().acquireAsync();
         queue(still, 3, 4);
         hasAsked(still);
         still.standStill();
         CompletionStage<LockLease> next =
-                peer().readWriteLock(name, renewed()).readLock().acquireAsync();
+                peer().readWriteLock(name, lasting()).readLock().acquireAsync();
         var small = queue(peer(), 2, 4);
         fixture.passes(Duration.ofSeconds(9));
         assertThat(await(next).isHeld()).isTrue();

@@ -110,7 +110,7 @@ public abstract class DurabilityContract extends PermitContract {
 
     @Test
     void aGrantByMessageWaitsForReplicasToo() {
-        LockLease held = peer().take(name, renewed());
+        LockLease held = peer().take(name, lasting());
         Peer waiting = peer();
         CompletionStage<LockLease> next = waiting.lock(name, durable()).acquireAsync();
         fixture.eventually("it waits", () -> waiting.wire().count(Verb.ACQUIRE) > 0);
@@ -120,7 +120,7 @@ public abstract class DurabilityContract extends PermitContract {
         assertThat(secured(waiting)).isEqualTo(1);
         await(next).release();
         fixture.confirming(0);
-        LockLease again = peer().take(name, renewed());
+        LockLease again = peer().take(name, lasting());
         CompletionStage<LockLease> last = waiting.lock(name, durable()).acquireAsync();
         fixture.passes(leases(0.05));
         again.release();

@@ -70,7 +70,7 @@ public abstract class ForceReleaseContract extends Contract {
 
     @Test
     void theTokenGrowsEvenIfNobodyWaits() {
-        LockLease old = peer().take(name, renewed());
+        LockLease old = peer().take(name, lasting());
         assertThat(forceRelease(Kind.LOCK)).isTrue();
         assertThat(becomesFree(name)).isGreaterThan(old.fencingToken());
     }
@@ -78,10 +78,10 @@ public abstract class ForceReleaseContract extends Contract {
     @Test
     @DisplayName("the number of the revocation lies between the old holder's token and the next one's")
     void aForceReleaseGetsANumber() {
-        LockLease old = peer().take(name, renewed());
+        LockLease old = peer().take(name, lasting());
         long number = revoke(Kind.LOCK);
         assertThat(number * 256).isGreaterThan(old.fencingToken());
-        LockLease next = peer().take(name, renewed());
+        LockLease next = peer().take(name, lasting());
         assertThat(next.fencingToken()).isGreaterThan(number * 256 + 255);
     }
 

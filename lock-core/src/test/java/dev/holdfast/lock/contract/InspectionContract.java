@@ -100,7 +100,7 @@ public abstract class InspectionContract extends WatcherContract {
 
     @Test
     void theTimeHeldGrows() {
-        LockLease lease = peer().take(name, renewed());
+        LockLease lease = peer().take(name, lasting());
         Duration first = look(Kind.LOCK).holders().get(0).held();
         fixture.passes(leases(0.5));
         assertThat(look(Kind.LOCK).holders().get(0).held()).isGreaterThanOrEqualTo(first.plus(leases(0.4)));
@@ -152,7 +152,7 @@ public abstract class InspectionContract extends WatcherContract {
     @Test
     void theBlockingMethodsReportTheSame() throws Exception {
         Peer peer = peer();
-        Call<LockLease> holder = call(() -> peer.take(name, renewed()));
+        Call<LockLease> holder = call(() -> peer.take(name, lasting()));
         holder.get();
         Inspector inspector = watcher().locks().inspector();
         Call<Inspection> seen = call(() -> inspector.inspect(Kind.LOCK, name));
@@ -204,8 +204,8 @@ public abstract class InspectionContract extends WatcherContract {
 
     @Test
     void aCallerThatGaveUpIsNotReported() {
-        peer().take(name, renewed());
-        CompletionStage<LockLease> waiting = peer().lock(name, renewed()).acquireAsync();
+        peer().take(name, lasting());
+        CompletionStage<LockLease> waiting = peer().lock(name, lasting()).acquireAsync();
         lookFor(Kind.LOCK, 1);
         waiting.toCompletableFuture().cancel(false);
         assertThat(lookFor(Kind.LOCK, 0).isHeld()).isTrue();
@@ -311,7 +311,7 @@ public abstract class InspectionContract extends WatcherContract {
     @Test
     void aHolderThatDoesNotAnswerIsReportedAsUnknownAfterThePatience() {
         Peer silent = peer();
-        silent.take(name, renewed());
+        silent.take(name, lasting());
         Peer watcher = peer(builder -> builder.patience(leases(0.2)));
         silent.wire().deaf(true);
         Inspection seen = await(watcher.locks().inspector().inspectAsync(Kind.LOCK, name));
@@ -322,7 +322,7 @@ public abstract class InspectionContract extends WatcherContract {
     @Test
     void whetherANameIsHeldIsKnownWithoutItsHolder() throws Exception {
         Peer silent = peer();
-        LockLease lease = silent.take(name, renewed());
+        LockLease lease = silent.take(name, lasting());
         silent.wire().deaf(true);
         Inspector inspector =
                 peer(builder -> builder.patience(Duration.ofDays(1))).locks().inspector();

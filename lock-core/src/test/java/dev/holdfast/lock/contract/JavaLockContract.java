@@ -152,7 +152,7 @@ public abstract class JavaLockContract extends Contract {
     @Test
     @DisplayName("the longest wait does not overflow")
     void theLongestWaitDoesNotOverflow() throws Exception {
-        Lock lock = peer().lock(name, renewed()).asJavaLock();
+        Lock lock = peer().lock(name, lasting()).asJavaLock();
         assertThat(lock.tryLock(Long.MAX_VALUE, TimeUnit.DAYS)).isTrue();
         lock.unlock();
         assertThatNullPointerException().isThrownBy(() -> lock.tryLock(1, null)).withMessageContaining("unit");
@@ -177,8 +177,8 @@ public abstract class JavaLockContract extends Contract {
     @Test
     @DisplayName("lock() continues to wait when interrupted, and sets the interrupt flag again")
     void lockIgnoresInterruptsAndKeepsTheFlag() throws Exception {
-        Lock lock = peer().lock(name, renewed()).asJavaLock();
-        Lock other = peer().lock(name, renewed()).asJavaLock();
+        Lock lock = peer().lock(name, lasting()).asJavaLock();
+        Lock other = peer().lock(name, lasting()).asJavaLock();
         lock.lock();
         Call<Boolean> waiter = call(() -> {
             other.lock();
@@ -196,8 +196,8 @@ public abstract class JavaLockContract extends Contract {
 
     @Test
     void interruptibleMethodsAreInterrupted() throws Exception {
-        Lock lock = peer().lock(name, renewed()).asJavaLock();
-        Lock other = peer().lock(name, renewed()).asJavaLock();
+        Lock lock = peer().lock(name, lasting()).asJavaLock();
+        Lock other = peer().lock(name, lasting()).asJavaLock();
         lock.lock();
         Call<Boolean> waiter = call(() -> {
             other.lockInterruptibly();
@@ -216,7 +216,7 @@ public abstract class JavaLockContract extends Contract {
 
     @Test
     void aSetInterruptFlagInterruptsEvenAThreadThatHolds() throws Exception {
-        Lock lock = peer().lock(name, renewed()).asJavaLock();
+        Lock lock = peer().lock(name, lasting()).asJavaLock();
         assertThat(call(() -> {
                             lock.lock();
                             Thread.currentThread().interrupt();
@@ -236,7 +236,7 @@ public abstract class JavaLockContract extends Contract {
     @Test
     @DisplayName("unlock works on an interrupted thread and keeps its flag")
     void unlockWorksOnAnInterruptedThread() throws Exception {
-        Lock lock = peer().lock(name, renewed()).asJavaLock();
+        Lock lock = peer().lock(name, lasting()).asJavaLock();
         assertThat(call(() -> {
                             lock.lock();
                             Thread.currentThread().interrupt();

@@ -67,12 +67,12 @@ public abstract class LockBadInputContract extends Contract {
         List<Consumer<Duration>> operations = List.of(
                 wait -> {
                     try {
-                        peer.lock(name, renewed()).tryAcquire(wait);
+                        peer.lock(name, lasting()).tryAcquire(wait);
                     } catch (InterruptedException e) {
                         throw new AssertionError(e);
                     }
                 },
-                wait -> peer.lock(name, renewed()).tryAcquireAsync(wait),
+                wait -> peer.lock(name, lasting()).tryAcquireAsync(wait),
                 wait -> Locks.builder(peer.wire()).patience(wait));
         for (Consumer<Duration> operation : operations) {
             assertThatNullPointerException().isThrownBy(() -> operation.accept(null));

@@ -25,10 +25,10 @@ public abstract class LockCancellationContract extends Contract {
     @Test
     @DisplayName("an interrupted waiter leaves the queue and can queue again")
     void anInterruptedWaiterLeavesTheQueue() throws Exception {
-        LockLease lease = peer().take(name, renewed());
+        LockLease lease = peer().take(name, lasting());
         Peer other = peer();
-        Call<LockLease> waiter = call(() -> other.lock(name, renewed()).acquire());
-        Call<Optional<LockLease>> timed = call(() -> other.lock(name, renewed()).tryAcquire(leases(100)));
+        Call<LockLease> waiter = call(() -> other.lock(name, lasting()).acquire());
+        Call<Optional<LockLease>> timed = call(() -> other.lock(name, lasting()).tryAcquire(leases(100)));
         waiter.blocks();
         timed.blocks();
         waiter.thread().interrupt();
@@ -38,8 +38,8 @@ public abstract class LockCancellationContract extends Contract {
         fixture.eventually("it has left", () -> other.wire().answered(Verb.LEAVE) >= 1);
         lease.close();
         // An orphaned queue entry would be granted the lock now.
-        other.take(name, renewed()).close();
-        peer().take(name, renewed()).close();
+        other.take(name, lasting()).close();
+        peer().take(name, lasting()).close();
     }
 
     @Test
@@ -48,7 +48,7 @@ public abstract class LockCancellationContract extends Contract {
         Call<Boolean> caller = call(() -> {
             Thread.currentThread().interrupt();
             try {
-                peer.lock(name, renewed()).acquire();
+                peer.lock(name, lasting()).acquire();
                 return false;
             } catch (InterruptedException expected) {
                 return !Thread.currentThread().isInterrupted();
@@ -61,10 +61,10 @@ public abstract class LockCancellationContract extends Contract {
     @Test
     @DisplayName("an uninterruptible waiter continues to wait and has its interrupt flag set on return")
     void anUninterruptibleWaiterKeepsItsInterruptFlag() throws Exception {
-        LockLease lease = peer().take(name, renewed());
+        LockLease lease = peer().take(name, lasting());
         Peer other = peer();
         Call<Boolean> waiter = call(() -> {
-            try (LockLease got = other.lock(name, renewed()).acquireUninterruptibly()) {
+            try (LockLease got = other.lock(name, lasting()).acquireUninterruptibly()) {
                 return got.isHeld() && Thread.currentThread().isInterrupted();
             } finally {
                 Thread.interrupted();
@@ -95,13 +95,13 @@ public abstract class LockCancellationContract extends Contract {
 
     @Test
     void aCancelledStageLeavesTheQueue() {
-        LockLease lease = peer().take(name, renewed());
+        LockLease lease = peer().take(name, lasting());
         Peer other = peer();
         CompletableFuture<LockLease> first =
-                other.lock(name, renewed()).acquireAsync().toCompletableFuture();
+                other.lock(name, lasting()).acquireAsync().toCompletableFuture();
         CompletableFuture<Optional<LockLease>> second =
-                other.lock(name, renewed()).tryAcquireAsync(leases(50)).toCompletableFuture();
-        CompletionStage<LockLease> third = other.lock(name, renewed()).acquireAsync();
+                other.lock(name, lasting()).tryAcquireAsync(leases(50)).toCompletableFuture();
+        CompletionStage<LockLease> third = other.lock(name, lasting()).acquireAsync();
         fixture.passes(leases(0.1));
         assertThat(first.cancel(true)).isTrue();
         assertThat(second.cancel(true)).isTrue();
@@ -109,7 +109,7 @@ public abstract class LockCancellationContract extends Contract {
         LockLease got = await(third);
         assertThat(got.isHeld()).isTrue();
         got.close();
-        peer().take(name, renewed()).close();
+        peer().take(name, lasting()).close();
     }
 
     @Test

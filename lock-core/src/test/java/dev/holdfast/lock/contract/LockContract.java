@@ -24,17 +24,17 @@ public abstract class LockContract extends Contract {
 
     @Test
     void anAcquiredLeaseIsHeldAndNamed() throws Exception {
-        LockLease lease = call(() -> peer().lock(name, renewed()).acquire()).get();
+        LockLease lease = call(() -> peer().lock(name, lasting()).acquire()).get();
         assertThat(lease.name()).isEqualTo(name);
         assertThat(lease.isHeld()).isTrue();
-        assertThat(lease.remaining()).isPositive().isLessThan(fixture.lease());
+        assertThat(lease.remaining()).isPositive().isLessThan(lasting().duration());
         assertThat(lease.fencingToken()).isPositive();
         assertThat(isDone(lease.whenLost())).isFalse();
     }
 
     @Test
     void everyMethodAcquiresAFreeLock() throws Exception {
-        DistributedLock lock = peer().lock(name, renewed());
+        DistributedLock lock = peer().lock(name, lasting());
         List<Callable<LockLease>> operations = List.of(
                 lock::acquire,
                 lock::acquireUninterruptibly,
@@ -47,10 +47,10 @@ public abstract class LockContract extends Contract {
         for (Callable<LockLease> operation : operations) {
             LockLease lease = operation.call();
             assertThat(lease.isHeld()).isTrue();
-            assertThat(other.lock(name, renewed()).tryAcquire()).isEmpty();
+            assertThat(other.lock(name, lasting()).tryAcquire()).isEmpty();
             assertThat(lease.release()).isEqualTo(ReleaseOutcome.RELEASED);
         }
-        assertThat(other.lock(name, renewed()).tryAcquire()).isPresent();
+        assertThat(other.lock(name, lasting()).tryAcquire()).isPresent();
     }
 
     @Test
@@ -124,7 +124,7 @@ public abstract class LockContract extends Contract {
                 .toList();
         Peer other = peer();
         for (String each : names)
-            assertThat(other.lock(each, renewed()).tryAcquire()).isEmpty();
+            assertThat(other.lock(each, lasting()).tryAcquire()).isEmpty();
         assertThat(leases).extracting(LockLease::name).containsExactlyElementsOf(names);
     }
 
@@ -177,17 +177,17 @@ public abstract class LockContract extends Contract {
 
     @Test
     void aRepeatedReleaseGivesTheFirstAnswer() {
-        LockLease lease = peer().take(name, renewed());
+        LockLease lease = peer().take(name, lasting());
         assertThat(lease.release()).isEqualTo(ReleaseOutcome.RELEASED);
         assertThat(lease.isHeld()).isFalse();
         assertThat(lease.remaining()).isZero();
-        LockLease next = peer().take(name, renewed());
+        LockLease next = peer().take(name, lasting());
         assertThat(lease.release()).isEqualTo(ReleaseOutcome.RELEASED);
         assertThat(await(lease.releaseAsync())).isEqualTo(ReleaseOutcome.RELEASED);
         lease.close();
         lease.close();
         assertThat(next.isHeld()).isTrue();
-        assertThat(peer().lock(name, renewed()).tryAcquire()).isEmpty();
+        assertThat(peer().lock(name, lasting()).tryAcquire()).isEmpty();
     }
 
     @Test
@@ -225,7 +225,7 @@ public abstract class LockContract extends Contract {
     void anExpiredHolderCannotRenew() {
         LockLease late = peer().take(name, manual());
         fixture.eventually("the lease ends", () -> !late.isHeld());
-        LockLease next = await(peer().lock(name, renewed()).acquireAsync());
+        LockLease next = await(peer().lock(name, lasting()).acquireAsync());
         assertThatThrownBy(late::renew).isInstanceOf(LeaseLostException.class);
         assertThatThrownBy(() -> late.ensureRemaining(Duration.ofMillis(1))).isInstanceOf(LeaseLostException.class);
         assertThat(failure(late.renewAsync())).isInstanceOf(LeaseLostException.class);
@@ -246,26 +246,26 @@ public abstract class LockContract extends Contract {
     @Test
     void closingAClientReleasesItsLeasesAndFailsItsWaiters() throws Exception {
         Peer peer = peer();
-        LockLease held = peer.take(name, renewed());
-        LockLease elsewhere = peer().take(name + "2", renewed());
-        CompletionStage<LockLease> local = peer.lock(name, renewed()).acquireAsync();
-        CompletionStage<LockLease> remote = peer.lock(name + "2", renewed()).acquireAsync();
+        LockLease held = peer.take(name, lasting());
+        LockLease elsewhere = peer().take(name + "2", lasting());
+        CompletionStage<LockLease> local = peer.lock(name, lasting()).acquireAsync();
+        CompletionStage<LockLease> remote = peer.lock(name + "2", lasting()).acquireAsync();
         CompletionStage<Optional<LockLease>> timed =
-                peer.lock(name + "2", renewed()).tryAcquireAsync(Duration.ofDays(1));
+                peer.lock(name + "2", lasting()).tryAcquireAsync(Duration.ofDays(1));
         peer.locks().close();
         peer.locks().close();
         assertThat(held.isHeld()).isFalse();
         for (CompletionStage<?> waiter : List.of(local, remote, timed))
             assertThat(failure(waiter)).isInstanceOf(IllegalStateException.class);
-        assertThat(peer().lock(name, renewed()).tryAcquire()).isPresent();
+        assertThat(peer().lock(name, lasting()).tryAcquire()).isPresent();
         assertThat(elsewhere.release()).isEqualTo(ReleaseOutcome.RELEASED);
-        assertThat(peer().lock(name + "2", renewed()).tryAcquire()).isPresent();
+        assertThat(peer().lock(name + "2", lasting()).tryAcquire()).isPresent();
     }
 
     @Test
     void aClosedClientRefusesEveryMethod() {
         Peer peer = peer();
-        DistributedLock lock = peer.lock(name, renewed());
+        DistributedLock lock = peer.lock(name, lasting());
         peer.locks().close();
         assertThatThrownBy(lock::acquire).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(lock::acquireUninterruptibly).isInstanceOf(IllegalStateException.class);
@@ -275,7 +275,7 @@ public abstract class LockContract extends Contract {
         assertThat(failure(lock.tryAcquireAsync())).isInstanceOf(IllegalStateException.class);
         assertThat(failure(lock.tryAcquireAsync(fixture.lease()))).isInstanceOf(IllegalStateException.class);
         assertThat(peer.wire().calls()).isEmpty();
-        assertThat(peer().lock(name, renewed()).tryAcquire()).isPresent();
+        assertThat(peer().lock(name, lasting()).tryAcquire()).isPresent();
     }
 
     @Test

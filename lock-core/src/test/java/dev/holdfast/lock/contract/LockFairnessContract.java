@@ -29,7 +29,7 @@ public abstract class LockFairnessContract extends Contract {
 
     /** Waits in the background, records its turn, and releases. */
     private CompletionStage<?> queue(Peer peer, String who) {
-        CompletionStage<?> turn = peer.lock(name, renewed()).acquireAsync().thenCompose(lease -> {
+        CompletionStage<?> turn = peer.lock(name, lasting()).acquireAsync().thenCompose(lease -> {
             order.add(who);
             return lease.releaseAsync();
         });
@@ -86,12 +86,12 @@ public abstract class LockFairnessContract extends Contract {
     void theHoldersClientIsServedInOrder() {
         assumeTrue(subject() == Exclusive.LOCK, "a client stands in a semaphore's queue with one request at a time");
         Peer holding = peer();
-        LockLease lease = holding.take(name, renewed());
+        LockLease lease = holding.take(name, lasting());
         fixture.passes(leases(0.02));
         List<Peer> peers = List.of(peer(), holding, holding, peer(), peer(), peer());
         List<CompletionStage<LockLease>> turns = new ArrayList<>();
         for (Peer each : peers) {
-            turns.add(each.lock(name, renewed()).acquireAsync());
+            turns.add(each.lock(name, lasting()).acquireAsync());
             // The holder's client enqueues later, by the time that its caller has waited: the latency blurs that.
             if (each.equals(holding)) fixture.passes(leases(0.5));
             else fixture.eventually("it is queued, and polls", () -> each.wire().count(Verb.ACQUIRE) > 1);
@@ -110,7 +110,7 @@ public abstract class LockFairnessContract extends Contract {
     @Test
     void crashedWaitersAreSkipped() {
         realTimeClaim = Duration.ofMillis(200);
-        LockLease lease = peer().take(name, renewed());
+        LockLease lease = peer().take(name, lasting());
         for (int i = 0; i < 4; i++) {
             Peer dying = peer();
             queue(dying, "dead" + i);
@@ -127,7 +127,7 @@ public abstract class LockFairnessContract extends Contract {
     @Test
     @DisplayName("a waiter that vanished without closing its connection delays the others by its claim at most")
     void aVanishedWaiterDelaysTheOthersByItsClaimAtMost() {
-        LockLease lease = peer().take(name, renewed());
+        LockLease lease = peer().take(name, lasting());
         Peer vanishing = peer();
         queue(vanishing, "vanished");
         vanishing.vanish();
@@ -163,11 +163,11 @@ public abstract class LockFairnessContract extends Contract {
     @DisplayName(
             "A process that is paused when its turn comes delays the others by 100 ms at most, and is next after that")
     void aProcessThatStandsStillIsNextWhenItGoesOn(int waited) {
-        LockLease lease = peer().take(name, renewed());
+        LockLease lease = peer().take(name, lasting());
         Peer still = peer();
         CompletionStage<?> late = queue(still, "still");
         Peer second = peer();
-        CompletionStage<LockLease> next = second.lock(name, renewed()).acquireAsync();
+        CompletionStage<LockLease> next = second.lock(name, lasting()).acquireAsync();
         awaitFirstAnswer(second);
         fixture.passes(leases(0.005));
         CompletionStage<?> last = queue(peer(), "last");
@@ -190,9 +190,9 @@ public abstract class LockFairnessContract extends Contract {
 
     @Test
     void aWaiterThatGaveUpIsSkipped() {
-        LockLease lease = peer().take(name, renewed());
+        LockLease lease = peer().take(name, lasting());
         Peer hasty = peer();
-        CompletionStage<Optional<LockLease>> gone = hasty.lock(name, renewed()).tryAcquireAsync(leases(0.05));
+        CompletionStage<Optional<LockLease>> gone = hasty.lock(name, lasting()).tryAcquireAsync(leases(0.05));
         CompletionStage<?> turn = queue(peer(), "patient");
         assertThat(await(gone)).isEmpty();
         fixture.eventually("it has left", () -> hasty.wire().count(Verb.LEAVE) > 0);
@@ -205,16 +205,16 @@ public abstract class LockFairnessContract extends Contract {
     @Test
     void aTryDoesNotOvertakeWaiters() {
         Peer holder = peer();
-        LockLease lease = holder.take(name, renewed());
+        LockLease lease = holder.take(name, lasting());
         Peer waiting = peer();
-        CompletionStage<LockLease> waiter = waiting.lock(name, renewed()).acquireAsync();
+        CompletionStage<LockLease> waiter = waiting.lock(name, lasting()).acquireAsync();
         awaitFirstAnswer(waiting);
         fixture.passes(leases(0.005));
         waiting.wire().deaf(true);
         lease.close();
         // Granted to the waiter, which has not received the message yet.
-        assertThat(holder.lock(name, renewed()).tryAcquire()).isEmpty();
-        assertThat(peer().lock(name, renewed()).tryAcquire()).isEmpty();
+        assertThat(holder.lock(name, lasting()).tryAcquire()).isEmpty();
+        assertThat(peer().lock(name, lasting()).tryAcquire()).isEmpty();
         assertThat(await(waiter).isHeld()).isTrue();
     }
 
@@ -243,11 +243,11 @@ public abstract class LockFairnessContract extends Contract {
     @DisplayName("Two busy clients share")
     void twoBusyClientsShare() {
         List<CompletableFuture<?>> turns = new ArrayList<>();
-        LockLease lease = peer().take(name, renewed());
+        LockLease lease = peer().take(name, lasting());
         for (String who : List.of("a", "b")) {
             Peer peer = peer();
             for (int i = 0; i < 600; i++)
-                turns.add(peer.lock(name, renewed())
+                turns.add(peer.lock(name, lasting())
                         .acquireAsync()
                         .thenCompose(got -> {
                             order.add(who);
@@ -276,7 +276,7 @@ public abstract class LockFairnessContract extends Contract {
     void anotherClientIsServedWhenTheTurnIsOver() {
         Peer busy = peer();
         Peer other = peer();
-        LockLease lease = busy.take(name, renewed());
+        LockLease lease = busy.take(name, lasting());
         CompletionStage<?> turn = queue(other, "other");
         CompletionStage<?> next = queue(busy, "busy");
         fixture.passes(leases(0.02));

@@ -28,9 +28,9 @@ public abstract class LockWaitContract extends Contract {
 
     @Test
     void aReleaseWakesABlockedWaiterOfAnotherClient() throws Exception {
-        LockLease lease = peer().take(name, renewed());
+        LockLease lease = peer().take(name, lasting());
         Peer other = peer();
-        Call<LockLease> waiter = call(() -> other.lock(name, renewed()).acquire());
+        Call<LockLease> waiter = call(() -> other.lock(name, lasting()).acquire());
         waiter.blocks();
         fixture.during(leases(1.5), "it waits", () -> !waiter.isDone());
         lease.close();
@@ -40,8 +40,8 @@ public abstract class LockWaitContract extends Contract {
     @Test
     void aReleaseWakesABlockedWaiterOfTheSameClient() throws Exception {
         Peer peer = peer();
-        LockLease lease = peer.take(name, renewed());
-        Call<LockLease> waiter = call(() -> peer.lock(name, renewed()).acquireUninterruptibly());
+        LockLease lease = peer.take(name, lasting());
+        Call<LockLease> waiter = call(() -> peer.lock(name, lasting()).acquireUninterruptibly());
         waiter.blocks();
         lease.close();
         assertThat(waiter.get().isHeld()).isTrue();
@@ -71,9 +71,9 @@ public abstract class LockWaitContract extends Contract {
     @Test
     @DisplayName("a lost message costs at most one poll")
     void aLostMessageCostsOnePoll() {
-        LockLease lease = peer().take(name, renewed());
+        LockLease lease = peer().take(name, lasting());
         Peer other = peer();
-        CompletionStage<LockLease> waiter = other.lock(name, renewed()).acquireAsync();
+        CompletionStage<LockLease> waiter = other.lock(name, lasting()).acquireAsync();
         fixture.passes(leases(0.05));
         other.wire().deaf(true);
         long released = fixture.time().nanos();
@@ -91,8 +91,8 @@ public abstract class LockWaitContract extends Contract {
     @DisplayName("after an interruption of the messages all waiters ask at once")
     void waitersPollWhenMessagesResume() {
         Peer other = peer();
-        LockLease lease = peer().take(name, renewed());
-        CompletionStage<LockLease> waiter = other.lock(name, renewed()).acquireAsync();
+        LockLease lease = peer().take(name, lasting());
+        CompletionStage<LockLease> waiter = other.lock(name, lasting()).acquireAsync();
         fixture.eventually("it has asked", () -> other.wire().count(Verb.ACQUIRE) >= 1);
         fixture.passes(leases(0.1));
         other.wire().deaf(true);
@@ -158,11 +158,11 @@ public abstract class LockWaitContract extends Contract {
     @Test
     @DisplayName("a blocking timed try never ends early")
     void aBlockingTimedTryNeverEndsEarly() throws Exception {
-        peer().take(name, renewed());
+        peer().take(name, lasting());
         Peer other = peer();
         Duration wait = leases(0.2);
         long began = fixture.time().nanos();
-        assertThat(call(() -> other.lock(name, renewed()).tryAcquire(wait)).get())
+        assertThat(call(() -> other.lock(name, lasting()).tryAcquire(wait)).get())
                 .isEmpty();
         assertThat(since(began)).isGreaterThanOrEqualTo(wait);
     }
@@ -205,9 +205,9 @@ public abstract class LockWaitContract extends Contract {
 
     @Test
     void theLongestWaitDoesNotOverflow() {
-        LockLease lease = peer().take(name, renewed());
+        LockLease lease = peer().take(name, lasting());
         CompletionStage<Optional<LockLease>> waiter =
-                peer().lock(name, renewed()).tryAcquireAsync(Duration.ofDays(365));
+                peer().lock(name, lasting()).tryAcquireAsync(Duration.ofDays(365));
         fixture.during(leases(2), "it waits", () -> !isDone(waiter));
         lease.close();
         assertThat(await(waiter)).isPresent();
@@ -221,9 +221,9 @@ public abstract class LockWaitContract extends Contract {
         List<Peer> peers = List.of(peer(), peer());
         List<CompletionStage<Optional<LockLease>>> hasty = new ArrayList<>();
         for (int i = 0; i < 10; i++)
-            hasty.add(peers.get(i % 2).lock(name, renewed()).tryAcquireAsync(leases(0.02 + 0.002 * i)));
-        CompletionStage<LockLease> patient = peers.get(0).lock(name, renewed()).acquireAsync();
-        CompletionStage<LockLease> remote = peers.get(1).lock(name, renewed()).acquireAsync();
+            hasty.add(peers.get(i % 2).lock(name, lasting()).tryAcquireAsync(leases(0.02 + 0.002 * i)));
+        CompletionStage<LockLease> patient = peers.get(0).lock(name, lasting()).acquireAsync();
+        CompletionStage<LockLease> remote = peers.get(1).lock(name, lasting()).acquireAsync();
         for (CompletionStage<Optional<LockLease>> stage : hasty)
             assertThat(await(stage)).isEmpty();
         long released = fixture.time().nanos();
@@ -239,12 +239,12 @@ public abstract class LockWaitContract extends Contract {
     @Test
     @DisplayName("many waiters of one client share one request")
     void waitersOfOneClientShareTheirRequests() {
-        LockLease lease = peer().take(name, renewed());
+        LockLease lease = peer().take(name, lasting());
         Peer other = peer();
         List<CompletionStage<LockLease>> waiters = new ArrayList<>();
         long began = fixture.time().nanos();
         for (int i = 0; i < 60; i++)
-            waiters.add(other.lock(name, renewed()).acquireAsync().thenApply(got -> {
+            waiters.add(other.lock(name, lasting()).acquireAsync().thenApply(got -> {
                 got.releaseAsync();
                 return got;
             }));

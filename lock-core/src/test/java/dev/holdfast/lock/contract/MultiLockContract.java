@@ -42,11 +42,11 @@ public abstract class MultiLockContract extends Contract {
     void aTryThatFailsTakesNoneOfTheLocksForAMoment() {
         fixture.takesSeveralInOneStep();
         String second = name + "-2";
-        peer().take(second, renewed());
+        peer().take(second, lasting());
         Peer other = peer();
         assertThat(await(other.locks()
                         .all(List.of(name, second))
-                        .withOptions(renewed())
+                        .withOptions(lasting())
                         .tryAcquireAsync()))
                 .isEmpty();
         assertThat(other.wire().count(Verb.ACQUIRE)).isZero();
@@ -74,7 +74,7 @@ public abstract class MultiLockContract extends Contract {
         fixture.takesSeveralInOneStep();
         Peer peer = peer();
         MultiLease lease =
-                call(() -> all(peer, renewed(), "a", "b", "c").acquire()).get();
+                call(() -> all(peer, lasting(), "a", "b", "c").acquire()).get();
         assertThat(peer.wire().count(Verb.ACQUIRE_ALL)).isEqualTo(1);
         assertThat(peer.wire().count(Verb.ACQUIRE)).isZero();
         lease.close();
@@ -150,8 +150,8 @@ public abstract class MultiLockContract extends Contract {
 
     @Test
     void aWaitThatTimesOutKeepsNothingForAMinimumHold() {
-        LockLease busy = peer().take(name + "b", renewed());
-        assertThat(await(all(peer(), renewed().withMinimumHold(leases(200)), "a", "b")
+        LockLease busy = peer().take(name + "b", lasting());
+        assertThat(await(all(peer(), lasting().withMinimumHold(leases(200)), "a", "b")
                         .tryAcquireAsync(leases(0.3))))
                 .isEmpty();
         isFree("a");
@@ -160,9 +160,9 @@ public abstract class MultiLockContract extends Contract {
 
     @Test
     void aWaitEndsWhenAllLocksAreHeld() {
-        LockLease a = peer().take(name + "a", renewed());
-        LockLease b = peer().take(name + "b", renewed());
-        CompletionStage<MultiLease> waiting = all(peer(), renewed(), "a", "b").acquireAsync();
+        LockLease a = peer().take(name + "a", lasting());
+        LockLease b = peer().take(name + "b", lasting());
+        CompletionStage<MultiLease> waiting = all(peer(), lasting(), "a", "b").acquireAsync();
         fixture.passes(leases(0.2));
         a.close();
         fixture.passes(leases(0.2));
@@ -206,9 +206,9 @@ public abstract class MultiLockContract extends Contract {
 
     @Test
     void aCancelledWaitLeavesNothingBehind() {
-        LockLease b = peer().take(name + "b", renewed());
+        LockLease b = peer().take(name + "b", lasting());
         CompletableFuture<MultiLease> waiting =
-                all(peer(), renewed(), "a", "b").acquireAsync().toCompletableFuture();
+                all(peer(), lasting(), "a", "b").acquireAsync().toCompletableFuture();
         fixture.passes(leases(0.1));
         waiting.cancel(true);
         isFree("a");
@@ -218,9 +218,9 @@ public abstract class MultiLockContract extends Contract {
 
     @Test
     void anInterruptedWaitLeavesNothingBehind() throws Exception {
-        LockLease b = peer().take(name + "b", renewed());
+        LockLease b = peer().take(name + "b", lasting());
         Peer peer = peer();
-        Call<MultiLease> waiting = call(() -> all(peer, renewed(), "a", "b").acquire());
+        Call<MultiLease> waiting = call(() -> all(peer, lasting(), "a", "b").acquire());
         fixture.passes(leases(0.1));
         waiting.thread().interrupt();
         assertThat(waiting.failure()).isInstanceOf(InterruptedException.class);
@@ -294,7 +294,7 @@ public abstract class MultiLockContract extends Contract {
     @Test
     void repeatsCountOnceAndOneNameIsALock() {
         Peer peer = peer();
-        MultiLease lease = await(all(peer, renewed(), "a", "a").acquireAsync());
+        MultiLease lease = await(all(peer, lasting(), "a", "a").acquireAsync());
         assertThat(lease.leases()).hasSize(1);
         lease.close();
         assertThat(peer.wire().count(Verb.ACQUIRE_ALL)).isZero();

@@ -18,8 +18,8 @@ public abstract class ObservedLeaderContract extends WatcherContract {
     @Test
     @DisplayName("an observer reports the leader and each change, from the store and the leader's client alone")
     void anObserverReportsTheLeader() {
-        LeaderElection first = LeaderElection.on(peer().lock(name, renewed()));
-        LeaderElection second = LeaderElection.on(peer().lock(name, renewed()));
+        LeaderElection first = LeaderElection.on(peer().lock(name, lasting()));
+        LeaderElection second = LeaderElection.on(peer().lock(name, lasting()));
         LeaderSource source = LeaderSource.of(watcher().locks().inspector(), name);
         List<Optional<Leader>> reported = new CopyOnWriteArrayList<>();
         try (LeaderObserver observer = LeaderObserver.builder(source)
@@ -57,7 +57,7 @@ public abstract class ObservedLeaderContract extends WatcherContract {
     @Test
     void aLeaderThatStopsAnsweringKeepsItsLastAnswer() {
         Peer leading = peer();
-        LeaderElection election = LeaderElection.on(leading.lock(name, renewed()));
+        LeaderElection election = LeaderElection.on(leading.lock(name, lasting()));
         election.campaign();
         fixture.eventually("it leads", election::isLeader);
         Peer watcher = peer(builder -> builder.patience(leases(0.2)));

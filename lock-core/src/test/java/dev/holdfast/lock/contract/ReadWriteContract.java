@@ -65,7 +65,7 @@ public abstract class ReadWriteContract extends SharedLockContract {
     @Test
     void aLockAndAReadWriteLockOfOneNameAreIndependent() {
         Peer peer = peer();
-        LockLease lock = peer.take(name, renewed());
+        LockLease lock = peer.take(name, lasting());
         LockLease writer = write(peer);
         assertThat(lock.release()).isEqualTo(ReleaseOutcome.RELEASED);
         assertThat(mayRead()).isFalse();
@@ -320,7 +320,7 @@ public abstract class ReadWriteContract extends SharedLockContract {
     void aReadersMinimumHoldKeepsWritersOut() {
         Peer peer = peer();
         long began = fixture.time().nanos();
-        DistributedReadWriteLock lock = peer.readWriteLock(name, renewed().withMinimumHold(leases(0.8)));
+        DistributedReadWriteLock lock = peer.readWriteLock(name, lasting().withMinimumHold(leases(0.8)));
         LockLease reader = lock.readLock().tryAcquire().orElseThrow();
         assertThat(reader.release()).isEqualTo(ReleaseOutcome.RELEASED);
         assertThat(reader.isHeld()).isFalse();
@@ -335,7 +335,7 @@ public abstract class ReadWriteContract extends SharedLockContract {
     void aWritersMinimumHoldKeepsEverybodyOut() {
         Peer peer = peer();
         long began = fixture.time().nanos();
-        DistributedReadWriteLock lock = peer.readWriteLock(name, renewed().withMinimumHold(leases(0.8)));
+        DistributedReadWriteLock lock = peer.readWriteLock(name, lasting().withMinimumHold(leases(0.8)));
         lock.writeLock().tryAcquire().orElseThrow().close();
         LockLease reader = await(lock(peer()).readLock().acquireAsync());
         assertThat(since(began)).isGreaterThanOrEqualTo(leases(0.8));

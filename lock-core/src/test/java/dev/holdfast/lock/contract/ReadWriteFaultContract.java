@@ -190,22 +190,22 @@ public abstract class ReadWriteFaultContract extends SharedLockContract {
     void aClosedClientReleasesWhatItHolds() {
         Peer peer = peer();
         List<LockLease> readers = List.of(read(peer), read(peer));
-        LockLease writer = peer.readWriteLock(name + "2", renewed())
+        LockLease writer = peer.readWriteLock(name + "2", lasting())
                 .writeLock()
                 .tryAcquire()
                 .orElseThrow();
-        LockLease others = peer().readWriteLock(name + "3", renewed())
+        LockLease others = peer().readWriteLock(name + "3", lasting())
                 .writeLock()
                 .tryAcquire()
                 .orElseThrow();
         CompletionStage<LockLease> waiter =
-                peer.readWriteLock(name + "3", renewed()).readLock().acquireAsync();
+                peer.readWriteLock(name + "3", lasting()).readLock().acquireAsync();
         peer.locks().close();
         assertThat(failure(waiter)).isInstanceOf(IllegalStateException.class);
         assertThat(readers).noneMatch(LockLease::isHeld);
         assertThat(writer.isHeld()).isFalse();
         assertThat(mayWrite()).isTrue();
-        assertThat(peer().readWriteLock(name + "2", renewed()).writeLock().tryAcquire())
+        assertThat(peer().readWriteLock(name + "2", lasting()).writeLock().tryAcquire())
                 .isPresent();
         assertThat(others.isHeld()).isTrue();
     }

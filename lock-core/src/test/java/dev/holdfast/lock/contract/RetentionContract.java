@@ -61,7 +61,7 @@ public abstract class RetentionContract extends Contract {
     void tokensGrowOverThousandsOfHoldsAndToTheNextClient() {
         Peer peer = peer();
         long token = lastOf(10_000, peer);
-        LockLease other = await(peer().lock(name, renewed()).acquireAsync());
+        LockLease other = await(peer().lock(name, lasting()).acquireAsync());
         assertThat(other.fencingToken()).isGreaterThan(token);
         // One grant alone has tokens for 256 holds. In real time, more may be reserved too late, and it acquires anew.
         if (fixture.time() instanceof VirtualTime)
@@ -82,7 +82,7 @@ public abstract class RetentionContract extends Contract {
     void anotherClientGetsARetainedLock() {
         Peer peer = peer();
         peer.take(name, retained()).close();
-        LockLease other = await(peer().lock(name, renewed()).acquireAsync());
+        LockLease other = await(peer().lock(name, lasting()).acquireAsync());
         assertThat(other.isHeld()).isTrue();
         assertThat(peer.lock(name, retained()).tryAcquire()).isEmpty();
     }
@@ -110,22 +110,22 @@ public abstract class RetentionContract extends Contract {
         peer.take(name, retained()).close();
         LockLease used = peer.take(name, retained());
         Peer other = peer();
-        assertThat(await(other.lock(name, renewed()).tryAcquireAsync())).isEmpty();
+        assertThat(await(other.lock(name, lasting()).tryAcquireAsync())).isEmpty();
         assertThat(used.isHeld()).isTrue();
         fixture.eventually("the refused caller leaves", () -> other.wire().answered(Verb.LEAVE) > 0);
         used.close();
         // The refused caller is not left in the queue, where it would be granted the lock.
-        assertThat(await(peer().lock(name, renewed()).tryAcquireAsync())).isPresent();
+        assertThat(await(peer().lock(name, lasting()).tryAcquireAsync())).isPresent();
     }
 
     @Test
     void aCallerThatDoesNotWaitIsRefusedAtOnceIfOthersWait() {
         Peer peer = peer();
         LockLease used = peer.take(name, retained());
-        CompletionStage<LockLease> waiting = peer().lock(name, renewed()).acquireAsync();
+        CompletionStage<LockLease> waiting = peer().lock(name, lasting()).acquireAsync();
         fixture.eventually("the other client waits", () -> peer.wire().wanted() > 0);
         Peer third = peer();
-        assertThat(await(third.lock(name, renewed()).tryAcquireAsync())).isEmpty();
+        assertThat(await(third.lock(name, lasting()).tryAcquireAsync())).isEmpty();
         assertThat(third.wire().calls()).hasSize(1);
         used.close();
         await(waiting).close();
@@ -136,7 +136,7 @@ public abstract class RetentionContract extends Contract {
         realTimeClaim = LONG_CLAIM;
         Peer peer = peer();
         LockLease used = peer.take(name, retained());
-        CompletionStage<LockLease> waiting = peer().lock(name, renewed()).acquireAsync();
+        CompletionStage<LockLease> waiting = peer().lock(name, lasting()).acquireAsync();
         fixture.eventually("the other client waits", () -> peer.wire().wanted() > 0);
         fixture.passes(Duration.ofMillis(20));
         used.close();
@@ -150,7 +150,7 @@ public abstract class RetentionContract extends Contract {
     @Test
     void theRetentionEndsByItself() {
         Peer peer = peer();
-        peer.take(name, renewed().withRetention(leases(0.2))).close();
+        peer.take(name, lasting().withRetention(leases(0.2))).close();
         // A client of the released version asks nobody: it finds the lock free when the retention is over.
         fixture.eventually("the lock is released", () -> peer.wire().count(Verb.LEAVE) == 1);
     }
@@ -176,7 +176,7 @@ public abstract class RetentionContract extends Contract {
                     return true;
                 })
                 .get();
-        assertThat(peer().lock(name, renewed().withMinimumHold(Duration.ofMillis(1)))
+        assertThat(peer().lock(name, lasting().withMinimumHold(Duration.ofMillis(1)))
                         .tryAcquire())
                 .isPresent();
     }
@@ -192,7 +192,7 @@ public abstract class RetentionContract extends Contract {
         // It was not wanted by another client, so it is retained again.
         peer.take(name, retained()).close();
         await(inspector.forceReleaseAsync(Kind.LOCK, name, "anna"));
-        assertThat(await(peer().lock(name, renewed()).tryAcquireAsync())).isPresent();
+        assertThat(await(peer().lock(name, lasting()).tryAcquireAsync())).isPresent();
     }
 
     @Test
@@ -206,7 +206,7 @@ public abstract class RetentionContract extends Contract {
         assertThat(here).isPresent();
         here.orElseThrow().close();
         Optional<MultiLease> there = await(
-                peer().locks().all(List.of(name, second)).withOptions(renewed()).tryAcquireAsync());
+                peer().locks().all(List.of(name, second)).withOptions(lasting()).tryAcquireAsync());
         assertThat(there).isPresent();
     }
 

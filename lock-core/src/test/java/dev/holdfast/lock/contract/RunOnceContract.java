@@ -330,7 +330,7 @@ public abstract class RunOnceContract extends Contract {
     @Test
     void manyStartsLeaveNothingBehind() {
         Peer node = peer();
-        RunOnce job = RunOnce.builder(node.lock(name, renewed()))
+        RunOnce job = RunOnce.builder(node.lock(name, lasting()))
                 .minimumHold(Duration.ofMillis(1))
                 .build();
         for (int i = 0; i < 200; i++) starts(job);

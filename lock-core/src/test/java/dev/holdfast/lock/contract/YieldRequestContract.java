@@ -29,7 +29,7 @@ public abstract class YieldRequestContract extends WatcherContract {
             asked.add(by);
             lease.releaseAsync();
         });
-        CompletionStage<LockLease> next = peer().lock(name, renewed()).acquireAsync();
+        CompletionStage<LockLease> next = peer().lock(name, lasting()).acquireAsync();
         assertThat(await(watcher().locks().inspector().requestReleaseAsync(Kind.LOCK, name, "anna of operations")))
                 .isTrue();
         await(next).close();
