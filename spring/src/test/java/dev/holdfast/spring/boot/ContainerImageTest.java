@@ -33,7 +33,7 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
 @Tag("long")
 class ContainerImageTest {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** Its own factory never connects, so only Holdfast's connections print the size of their event loop group. */
     @ImportAutoConfiguration(HoldfastAutoConfiguration.class)
