@@ -272,7 +272,7 @@ public abstract class LeaderElectionContract extends ElectionContract {
         for (int i = 0; i < 3; i++) {
             Peer peer = peer(settings -> settings.patience(leases(0.2)));
             for (int j = 0; j < 2; j++)
-                all.add(candidate(peer, lasting(), settings -> settings).campaigns());
+                all.add(candidate(peer, renewed(), settings -> settings).campaigns());
         }
         long[] newest = new long[1];
         for (int round = 0; round < 15; round++) {

@@ -28,9 +28,9 @@ public abstract class LockWaitContract extends Contract {
 
     @Test
     void aReleaseWakesABlockedWaiterOfAnotherClient() throws Exception {
-        LockLease lease = peer().take(name, lasting());
+        LockLease lease = peer().take(name, renewed());
         Peer other = peer();
-        Call<LockLease> waiter = call(() -> other.lock(name, lasting()).acquire());
+        Call<LockLease> waiter = call(() -> other.lock(name, renewed()).acquire());
         waiter.blocks();
         fixture.during(leases(1.5), "it waits", () -> !waiter.isDone());
         lease.close();
@@ -205,9 +205,9 @@ public abstract class LockWaitContract extends Contract {
 
     @Test
     void theLongestWaitDoesNotOverflow() {
-        LockLease lease = peer().take(name, lasting());
+        LockLease lease = peer().take(name, renewed());
         CompletionStage<Optional<LockLease>> waiter =
-                peer().lock(name, lasting()).tryAcquireAsync(Duration.ofDays(365));
+                peer().lock(name, renewed()).tryAcquireAsync(Duration.ofDays(365));
         fixture.during(leases(2), "it waits", () -> !isDone(waiter));
         lease.close();
         assertThat(await(waiter)).isPresent();

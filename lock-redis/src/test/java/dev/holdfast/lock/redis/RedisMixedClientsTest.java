@@ -105,7 +105,7 @@ class RedisMixedClientsTest {
             for (Peer each : peers) {
                 calls.add(call(() -> {
                     for (int i = 0; i < 25; i++) {
-                        try (LockLease lease = each.lock(name, lasting()).acquire()) {
+                        try (LockLease lease = each.lock(name, renewed()).acquire()) {
                             tokens.add(lease.fencingToken());
                         }
                     }
@@ -120,8 +120,8 @@ class RedisMixedClientsTest {
         void aLostLeaseIsReportedAndAWaiterOfTheOtherLibraryIsNext() throws Exception {
             Peer holder = peer();
             Peer waiter = peer();
-            LockLease first = holder.take(name, lasting());
-            Call<LockLease> next = call(() -> waiter.lock(name, lasting()).acquire());
+            LockLease first = holder.take(name, renewed());
+            Call<LockLease> next = call(() -> waiter.lock(name, renewed()).acquire());
             next.blocks();
             fixture.loseEverything();
             await(first.whenLost());
@@ -136,9 +136,9 @@ class RedisMixedClientsTest {
             Peer holder = peer();
             Peer dying = peer();
             Peer patient = peer();
-            LockLease first = holder.take(name, lasting());
-            call(() -> dying.lock(name, lasting()).acquire()).blocks();
-            Call<LockLease> next = call(() -> patient.lock(name, lasting()).acquire());
+            LockLease first = holder.take(name, renewed());
+            call(() -> dying.lock(name, renewed()).acquire()).blocks();
+            Call<LockLease> next = call(() -> patient.lock(name, renewed()).acquire());
             next.blocks();
             dying.die();
             first.close();
