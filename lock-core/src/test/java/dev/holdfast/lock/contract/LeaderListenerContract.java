@@ -6,6 +6,7 @@ import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.election.LeaderListener;
 import dev.holdfast.lock.election.Leadership;
 import dev.holdfast.lock.spi.Kind;
+import dev.holdfast.lock.spi.TimeSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -149,15 +150,19 @@ public abstract class LeaderListenerContract extends ElectionContract {
         old.election.runWhileLeader(threads(), leadership -> taskEnds.await());
         old.comesToLead();
         Candidacy next = candidate().campaigns();
-        Call<Boolean> end = call(() -> {
+        Call<Duration> end = call(() -> {
+            long began = TimeSource.system().nanos();
             if (ending == Ending.ELECTION_CLOSED) old.election.close();
             else if (ending == Ending.CLIENT_CLOSED) old.peer.locks().close();
             else taskEnds.countDown();
-            return true;
+            return Duration.ofNanos(TimeSource.system().nanos() - began);
         });
         fixture.eventually("onLost runs", () -> stopping.getCount() == 0);
         fixture.during(leases(0.3), "nobody leads", () -> !old.leads() && !next.leads());
-        if (ending != Ending.TASK_RETURNED) assertThat(end.isDone()).isFalse();
+        if (ending == Ending.ELECTION_CLOSED) assertThat(end.isDone()).isFalse();
+        // A client waits for 2 s of real time, which the virtual time above can outlast on a busy machine.
+        if (ending == Ending.CLIENT_CLOSED && end.isDone())
+            assertThat(end.get()).isGreaterThanOrEqualTo(Duration.ofSeconds(2));
         stopped.countDown();
         next.comesToLead();
         end.get();
