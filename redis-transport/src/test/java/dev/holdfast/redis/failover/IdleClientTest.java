@@ -306,10 +306,10 @@ class IdleClientTest {
         group.sentinels.get(2).refusesPassword = true;
         for (int i = 0; i < 3; i++) assertServedBy(group.old, client.grant(), 5000);
         group.sentinels.get(2).refusesPassword = false;
-        client.toSentinels.get(0).blackhole();
+        group.promote(1, 2);
         client.toSentinels.get(1).blackhole();
         group.advance(5000);
-        assertServedBy(group.old, client.grant(), 5000);
+        assertServedBy(group.next, client.grant(), 5000);
     }
 
     /** The fake Sentinels report no other Sentinel, as one does that has just started. */
