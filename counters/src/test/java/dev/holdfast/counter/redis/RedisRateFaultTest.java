@@ -267,39 +267,15 @@ class RedisRateFaultTest extends RealClients {
     }
 
     @Test
-    @DisplayName("A user with the rights of an earlier release is admitted as before")
-    void theRightsOfAnEarlierReleaseSuffice() throws Exception {
+    void aUserWithoutTheKeyOfReturnedPermitsIsRefused() {
         RedisServer server = closing(RedisServer.start());
-        server.command(
-                "ACL",
-                "SETUSER",
-                "old",
-                "reset",
-                "on",
-                ">old",
-                "-@all",
-                "+auth",
-                "+hello",
-                "+ping",
-                "+client|setname",
-                "+eval",
-                "+evalsha",
-                "~holdfast:{*}:rate",
-                "+del",
-                "+get",
-                "+set",
-                "+time",
-                "+type");
-        RateLimiter limiter = limiter(server.uri("old", "old"), HOURLY);
-        TakenPermits first = limiter.take(2, Duration.ZERO).orElseThrow();
-        TakenPermits last = limiter.take(1, Duration.ZERO).orElseThrow();
-        assertThat(first.giveBack()).as("others took after them").isFalse();
-        assertThat(limiter.tryAcquire().admitted()).isFalse();
-        assertThat(last.giveBack()).isTrue();
-        assertThat(limiter.availablePermits()).isEqualTo(1);
-        assertThat(limiter.tryAcquire().admitted()).isTrue();
-        limiter(server.uri("old", "old"), HOURLY).reset();
-        assertThat(limiter.availablePermits()).isEqualTo(3);
+        server.command("ACL", "SETUSER", "narrow", "on", ">secret", "+@all", "&*", "~holdfast:{*}:rate");
+        RateLimiter limiter = limiter(server.uri("narrow", "secret"), HOURLY);
+        assertThatThrownBy(limiter::tryAcquire)
+                .isInstanceOf(BackendUnavailableException.class)
+                .hasMessageContaining("NOPERM");
+        server.command("ACL", "SETUSER", "narrow", "~holdfast:{*}:rate-returned");
+        assertThat(limiter.tryAcquire(3).admitted()).isTrue();
     }
 
     @Test
