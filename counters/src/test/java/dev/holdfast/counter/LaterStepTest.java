@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.holdfast.counter.memory.InMemoryCounterStore;
 import dev.holdfast.counter.spi.CounterStore;
+import dev.holdfast.counter.spi.ForwardingCounterStore;
+import dev.holdfast.counter.spi.SecuredChange;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.Durability;
 import dev.holdfast.lock.DurabilityException;
-import java.lang.reflect.Proxy;
+import dev.holdfast.lock.spi.Copies;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,14 +27,22 @@ class LaterStepTest {
 
     /** Offers durability, but refuses each wait for replicas. */
     private CounterStore withoutWait() {
-        return (CounterStore) Proxy.newProxyInstance(
-                CounterStore.class.getClassLoader(),
-                new Class<?>[] {CounterStore.class},
-                (self, method, args) -> switch (method.getName()) {
-                    case "mustOffer" -> null;
-                    case "secure" -> CompletableFuture.failedFuture(refusal);
-                    default -> method.invoke(memory, args);
-                });
+        class RefusedWait extends ForwardingCounterStore implements SecuredChange {
+            RefusedWait() {
+                super(memory);
+            }
+
+            @Override
+            public Supplier<SecuredChange> durableChanges(String name, Copies wanted, Duration timeout) {
+                return () -> this;
+            }
+
+            @Override
+            public CompletionStage<Copies> secure() {
+                return CompletableFuture.failedFuture(refusal);
+            }
+        }
+        return new RefusedWait();
     }
 
     @Test
