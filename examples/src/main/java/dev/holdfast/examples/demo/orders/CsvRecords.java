@@ -2,9 +2,8 @@ package dev.holdfast.examples.demo.orders;
 
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
-import java.io.BufferedReader;
-import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -26,7 +25,7 @@ final class CsvRecords {
     /** The first line of a file that is made for Excel. */
     private static final Pattern NAMED_SEPARATOR = Pattern.compile("\"?sep=(.)\"?", Pattern.CASE_INSENSITIVE);
 
-    private final BufferedReader in;
+    private final Iterator<String> in;
     private final List<String> ahead = new ArrayList<>();
     private char separator = SEPARATORS.get(0);
     private String line = "";
@@ -34,12 +33,12 @@ final class CsvRecords {
     private int next = 1;
     private int number;
 
-    CsvRecords(BufferedReader in) {
+    CsvRecords(Iterator<String> in) {
         this.in = in;
     }
 
     /** Goes to the next line that is not empty; false if there is none. */
-    boolean advance() throws IOException {
+    boolean advance() {
         for (String read = take(); read != null; read = take()) {
             number = next - 1;
             // Also in the middle, where files were put together.
@@ -86,7 +85,10 @@ final class CsvRecords {
      *
      * @param width how many there should be
      */
-    List<String> fields(int width) throws IOException, MalformedRowException {
+    List<String> fields(int width) throws MalformedRowException {
+        if (line.indexOf('\0') >= 0)
+            throw new MalformedRowException(
+                    "has NUL characters: save the file as UTF-8, or set its encoding with --encoding");
         if (line.length() > MAX_LENGTH) throw new MalformedRowException("longer than " + MAX_LENGTH + " characters");
         List<String> fields = line.indexOf('"') < 0 ? start : cut(line, separator, false);
         if (fields.isEmpty()) fields = continued(width);
@@ -108,7 +110,7 @@ final class CsvRecords {
     }
 
     /** With the lines that follow, up to the one that closes the quote; nothing if that makes no record. */
-    private List<String> continued(int width) throws IOException {
+    private List<String> continued(int width) {
         StringBuilder record = new StringBuilder(line);
         for (int more = 1; ; more++) {
             String following = ahead(more);
@@ -145,7 +147,7 @@ final class CsvRecords {
         }
     }
 
-    private @Nullable String take() throws IOException {
+    private @Nullable String take() {
         String taken = ahead(1);
         if (taken != null) {
             ahead.remove(0);
@@ -155,11 +157,10 @@ final class CsvRecords {
     }
 
     /** The line after so many; null beyond the end. */
-    private @Nullable String ahead(int lines) throws IOException {
+    private @Nullable String ahead(int lines) {
         while (ahead.size() < lines) {
-            String read = in.readLine();
-            if (read == null) return null;
-            ahead.add(read);
+            if (!in.hasNext()) return null;
+            ahead.add(in.next());
         }
         return ahead.get(lines - 1);
     }

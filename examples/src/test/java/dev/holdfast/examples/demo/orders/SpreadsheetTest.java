@@ -47,8 +47,33 @@ final class SpreadsheetTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-16", "UTF-16LE", "UTF-16BE", "x-UTF-16LE-BOM"})
-    void utf16IsSeenByItsFirstBytes(String encoding) throws IOException {
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
+    void utf16WithoutABomNeedsTheOption(String encoding) throws IOException {
+        Charset charset = Charset.forName(encoding);
+        byte[] text = (HEADER + "O-1,A-1,pen,2,150\nO-2,\"Smith, J.\",Füller,1,1999\n").getBytes(charset);
+        assertThatThrownBy(() -> read(text))
+                .hasMessageEndingWith("save the file as UTF-8, or set its encoding with --encoding");
+        holdsTheOrders(OrderFile.read("the test", new ByteArrayInputStream(text), charset));
+    }
+
+    @Test
+    void surrogatePairsStayWhole() throws IOException {
+        String item = Character.toString(0x1F400) + Character.toString(0x1F401);
+        assertThat(read("O-1,A-1,pen,2,150\nO-2,A-1," + item + ",2,150\nO-3,A-1,pen,2,150\n")
+                        .orders())
+                .extracting(Order::item)
+                .containsExactly("pen", item, "pen");
+    }
+
+    @Test
+    void aLineBeyondTheParsersLimitIsRefused() {
+        assertThatThrownBy(() -> read("x".repeat(17 << 20)))
+                .hasMessage("the test is not CSV: it has a line that is too long");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16", "x-UTF-16LE-BOM", "X-UTF-32LE-BOM"})
+    void aBomSetsTheEncoding(String encoding) throws IOException {
         byte[] text =
                 (HEADER + "O-1,A-1,pen,2,150\nO-2,\"Smith, J.\",Füller,1,1999\n").getBytes(Charset.forName(encoding));
         holdsTheOrders(read(text));
