@@ -1,6 +1,6 @@
 package dev.holdfast.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,6 +14,7 @@ import dev.holdfast.redis.testing.Authority;
 import dev.holdfast.redis.testing.RedisServer;
 import dev.holdfast.rig.Ports;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -249,8 +250,26 @@ class MutualTlsTest {
     void oneFileFromWindowsMayHaveTheKeyAndTheCertificate() throws IOException {
         String both = "Bag Attributes\n" + Files.readString(authority.key("client"))
                 + Files.readString(authority.certificates("client"));
-        Path file = Files.writeString(folder.resolve("both.pem"), both.replace("\n", "\r\n"), UTF_16);
+        Path file = Files.writeString(folder.resolve("both.pem"), "\ufeff" + both.replace("\n", "\r\n"));
         connect(Map.of("HOLDFAST_CACERT", pem("ca"), "HOLDFAST_CERT", file.toString()));
+    }
+
+    @Test
+    void textBetweenPemBlocksNeedNotBeUtf8() throws IOException {
+        String text = "friendlyName: Zürich\n" + Files.readString(authority.certificates("ca"));
+        Path file = Files.writeString(folder.resolve("latin.pem"), text, ISO_8859_1);
+        connect(Map.of(
+                "HOLDFAST_CACERT", file.toString(), "HOLDFAST_CERT", pem("client"), "HOLDFAST_KEY", key("client")));
+    }
+
+    @Test
+    void aPemFileInUtf16IsRefusedWithoutItsContent() throws IOException {
+        String text = Files.readString(authority.key("client"));
+        for (String encoding : List.of("UTF-16", "x-UTF-16LE-BOM", "UTF-16LE")) {
+            Path file = Files.writeString(folder.resolve("wide.key"), text, Charset.forName(encoding));
+            assertThatThrownBy(() -> connect(Map.of("HOLDFAST_CERT", pem("client"), "HOLDFAST_KEY", file.toString())))
+                    .hasMessage(file + " is not UTF-8 text: save it as UTF-8, in PEM format");
+        }
     }
 
     @Test

@@ -278,10 +278,23 @@ class ShowTest {
     @Test
     void anAddressFileMayComeFromWindows() throws IOException {
         holdByNobody("job");
-        for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
-            String text = "\ufeff# production\r\n\"" + server.uri() + "/0/\"\r\n";
-            Path file = Files.writeString(directory.resolve("uri"), text, charset);
+        String text = "# Zürich\r\n\"" + server.uri() + "/0/\"\r\n";
+        for (byte[] bytes : List.of(
+                ("\ufeff" + text).getBytes(StandardCharsets.UTF_8), text.getBytes(StandardCharsets.ISO_8859_1))) {
+            Path file = Files.write(directory.resolve("uri"), bytes);
             assertThat(Output.of("ls", "--redis-file", file.toString()).text()).contains("job");
+        }
+    }
+
+    @Test
+    void anAddressInAnotherEncodingIsRefusedWithoutItsContent() throws IOException {
+        for (String encoding : List.of("UTF-16", "x-UTF-16LE-BOM", "UTF-16LE", "UTF-16BE", "windows-1252")) {
+            for (String comment : List.of("", "# production\r\n")) {
+                String text = comment + "redis://:sécret@127.0.0.1:1\r\n";
+                Path file = Files.writeString(directory.resolve("uri"), text, Charset.forName(encoding));
+                assertThatThrownBy(() -> new ServerOptions().uri(Map.of("HOLDFAST_URI_FILE", file.toString())))
+                        .hasMessage(file + " is not UTF-8 text: save it as UTF-8");
+            }
         }
     }
 

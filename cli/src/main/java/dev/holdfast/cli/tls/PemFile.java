@@ -49,11 +49,10 @@ final class PemFile {
         try (InputStream in = Files.newInputStream(path)) {
             byte[] bytes = in.readNBytes(MAX_BYTES + 1);
             if (bytes.length > MAX_BYTES) throw new IllegalArgumentException(path + " is larger than 4 MiB");
-            // Windows PowerShell writes UTF-16, with a BOM.
-            boolean utf16 = bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe;
-            blocks = BLOCK.matcher(new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.ISO_8859_1))
-                    .results()
-                    .toList();
+            String text = new String(bytes, StandardCharsets.UTF_8);
+            blocks = BLOCK.matcher(text).results().toList();
+            if (blocks.isEmpty() && text.contains("\0"))
+                throw new IllegalArgumentException(path + " is not UTF-8 text: save it as UTF-8, in PEM format");
         } catch (IOException e) {
             throw new IllegalArgumentException(
                     "cannot read " + path + ": " + e.getClass().getSimpleName(), e);
