@@ -1,0 +1,5 @@
+package dev.holdfast.kotlin
+
+import dev.holdfast.lock.architecture.ExportedApiTest
+
+class KotlinExportedApiTest : ExportedApiTest()
