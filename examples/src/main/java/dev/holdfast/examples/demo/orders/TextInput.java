@@ -12,9 +12,8 @@ import java.util.zip.GZIPInputStream;
 /** The lines of a text file, plain or gzipped. */
 final class TextInput {
 
-    // FastCSV decodes a BOM only while it parses, and CsvRecords needs whole lines. No field can begin with a low
-    // surrogate,
-    // so nothing counts as quoted, and joining the fields restores the line.
+    // FastCSV decodes a BOM only while it parses, and CsvRecords needs whole lines.
+    // No field can begin with a low surrogate, so nothing counts as quoted, and joining the fields restores the line.
     private static final String SEPARATOR = "\uDC00";
     private static final char QUOTE = '\uDC01';
 
