@@ -1,5 +1,5 @@
 /**
- * The service provider interfaces of the locks, for those who add a store or test in virtual time. Applications also use
+ * What the locks need of a store and a clock. Applications pass a store on, and do not implement or wrap one. They also use
  * {@link dev.holdfast.lock.spi.Kind}, which says what a name stands for, such as a lock or a semaphore.
  *
  * <p>{@link dev.holdfast.lock.spi.LeaseStore} keeps the leases: in a Redis server, in memory, in a quorum of servers or

@@ -112,7 +112,7 @@ final class RedisMember extends QuorumMember {
                 });
     }
 
-    /** Users whose rights end at certain names, and who come from an earlier release, vote all the same. */
+    /** The manual lets an ACL confine a user to a prefix of names, which excludes this key. Such a member still votes. */
     private static Throwable withoutRights(Throwable failure) {
         Throwable cause = Futures.cause(failure);
         return ErrorReply.is(cause, ErrorReply.Kind.NO_PERMISSION)
