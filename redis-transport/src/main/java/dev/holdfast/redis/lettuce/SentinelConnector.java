@@ -8,7 +8,10 @@ import dev.holdfast.redis.connection.ConnectAttempt;
 import dev.holdfast.redis.failover.PrimaryTransport;
 import dev.holdfast.redis.failover.Sentinels;
 import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.codec.StringCodec;
+import io.lettuce.core.sentinel.api.StatefulRedisSentinelConnection;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -26,6 +29,36 @@ final class SentinelConnector {
     /** Whether the URI names Sentinels. */
     static boolean namesSentinels(RedisURI uri) {
         return !uri.getSentinels().isEmpty();
+    }
+
+    /**
+     * Refuses a client whose URI cannot be read, if that URI names Sentinels: Lettuce would stay with the old primary after a
+     * failover.
+     */
+    static void refuseHiddenSentinels(ConnectAttempt attempt, RedisClient client) {
+        if (attempt.open(() -> reachesSentinel(client), unused -> {}))
+            throw new IllegalArgumentException(
+                    "cannot read the Sentinels of the Lettuce client, so a failover could give a lock two holders. Pass the object"
+                            + " that RedisClient.create(uri) returns, and not a proxy (with CDI, produce it as a @Singleton),"
+                            + " or connect by URI");
+    }
+
+    /** Without Sentinels in the URI, {@code connectSentinel} connects to the server itself, which does not know the command. */
+    private static boolean reachesSentinel(RedisClient client) {
+        StatefulRedisSentinelConnection<String, String> connection;
+        try {
+            connection = client.connectSentinel(StringCodec.UTF8);
+        } catch (IllegalArgumentException | IllegalStateException withoutUri) {
+            return false;
+        }
+        try {
+            connection.sync().getMasterAddrByName("holdfast");
+            return true;
+        } catch (RedisCommandExecutionException notASentinel) {
+            return false;
+        } finally {
+            Sockets.close(connection);
+        }
     }
 
     static RedisTransport connect(ConnectAttempt attempt, RedisClient client, RedisURI uri, Duration commandTimeout) {
