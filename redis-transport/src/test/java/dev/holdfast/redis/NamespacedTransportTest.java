@@ -16,6 +16,7 @@ class NamespacedTransportTest {
                 "staging",
                 "EU-1",
                 "shop_2.test",
+                "holdfast",
                 "0123456789012345678901234567890123456789012345678901234567890123"
             })
     void validNamespacesAreAccepted(String namespace) {
@@ -40,8 +41,7 @@ class NamespacedTransportTest {
                 "-a",
                 "straße",
                 "a\n",
-                "01234567890123456789012345678901234567890123456789012345678901234",
-                "holdfast"
+                "01234567890123456789012345678901234567890123456789012345678901234"
             })
     void whatHasAMeaningInKeysPatternsOrRightsIsRefused(String namespace) {
         assertThatThrownBy(() -> NamespacedTransport.in(namespace))
