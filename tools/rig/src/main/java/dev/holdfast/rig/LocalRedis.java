@@ -156,7 +156,7 @@ public class LocalRedis implements AutoCloseable {
         own().kill();
     }
 
-    /** Restarts the server on the same port, without the data that it was not told to write to disk. */
+    /** Restarts the server on the same port, without the data that it was not told to write to disk. It has no {@link HeadStart} then. */
     public void restart() {
         Machine restarted = own();
         if (restarted.isAlive()) restarted.kill();

@@ -1,19 +1,13 @@
 package dev.holdfast.rig;
 
-import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.nio.ByteOrder;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel.MapMode;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * A wall clock that can be set, for one or more servers. They run with a shim in front of their libc, which is compiled
@@ -42,7 +36,7 @@ public final class ServerClock {
         Path program = FoundServer.redisProgram().path();
         try {
             Path folder = ScratchFolder.create("clock");
-            ServerClock clock = new ServerClock(program, compiledShim(folder), folder.resolve("clock"));
+            ServerClock clock = new ServerClock(program, Shims.compile("clock_shim", folder), folder.resolve("clock"));
             clock.checkThatItMoves();
             return clock;
         } catch (IOException e) {
@@ -77,32 +71,5 @@ public final class ServerClock {
 
     private static long seconds(LocalRedis server) {
         return Long.parseLong(server.command("TIME").lines().findFirst().orElseThrow());
-    }
-
-    private static Path compiledShim(Path folder) throws IOException {
-        Path source = folder.resolve("clock_shim.c");
-        try (InputStream in = Objects.requireNonNull(ServerClock.class.getResourceAsStream("clock_shim.c"))) {
-            Files.copy(in, source);
-        }
-        Path shim = folder.resolve("clock_shim.so");
-        Path output = folder.resolve("output");
-        Process compiler = new ProcessBuilder(
-                        compiler(), "-O1", "-shared", "-fPIC", "-o", shim.toString(), source.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        if (compiler.onExit().orTimeout(60, TimeUnit.SECONDS).join().exitValue() != 0)
-            throw new IOException("the C compiler failed: " + Files.readString(output));
-        return shim;
-    }
-
-    private static String compiler() throws IOException {
-        String[] folders = System.getenv().getOrDefault("PATH", "").split(File.pathSeparator);
-        return Stream.of("cc", "gcc")
-                .flatMap(name -> Stream.of(folders).map(folder -> Path.of(folder, name)))
-                .filter(Files::isExecutable)
-                .map(Path::toString)
-                .findFirst()
-                .orElseThrow(() -> new IOException("no cc or gcc is on the PATH"));
     }
 }
