@@ -652,4 +652,24 @@ class LockMetersTest {
     private void open(LockMeters meters) {
         Locks.builder(new InMemoryLeaseStore(time)).time(time).listener(meters).build();
     }
+
+    @Test
+    void aGroupThatTheRegistryRefusesLeavesTheGaugesOfTheOthers() {
+        registry.config().meterFilter(new MeterFilter() {
+            @Override
+            public Meter.Id map(Meter.Id id) {
+                if ("refused".equals(id.getTag("group"))) throw new IllegalArgumentException("not this group");
+                return id;
+            }
+        });
+        try (LockLease refused = locks.lock("refused:1").tryAcquire().orElseThrow();
+                LockLease measured = locks.lock("orders:1").tryAcquire().orElseThrow()) {
+            assertThat(refused.isHeld() && measured.isHeld()).isTrue();
+            assertThat(registry.get("holdfast.lock.held")
+                            .tag("group", "orders")
+                            .gauge()
+                            .value())
+                    .isEqualTo(1);
+        }
+    }
 }

@@ -389,6 +389,28 @@ class AcquireAttemptTest extends Scripted {
     }
 
     @Test
+    void aWaitWithoutATimeoutAsksAgainAfterTheProcessWasFrozenForAWholeLease() {
+        CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
+        Question asked = store.next("acquire");
+        after(LEASE.multipliedBy(2));
+        asked.granted(5);
+        assertThat(stage).isNotDone();
+        store.next("acquire").granted(7);
+        assertThat(got(stage).fencingToken()).isEqualTo(7 * 256);
+    }
+
+    @Test
+    void aWaitWithoutATimeoutFailsIfTheSecondGrantIsTooLateAsWell() {
+        CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
+        for (int grant = 1; grant <= 2; grant++) {
+            Question asked = store.next("acquire");
+            after(LEASE.multipliedBy(2));
+            asked.granted(grant);
+        }
+        assertThat(stage).isCompletedExceptionally();
+    }
+
+    @Test
     @DisplayName("An unanswered question is repeated with the same owner id until the patience ends, and then undone")
     void anUnansweredQuestionIsRepeatedAndThenUndone() {
         CompletableFuture<LockLease> stage = acquire(AUTOMATIC);
