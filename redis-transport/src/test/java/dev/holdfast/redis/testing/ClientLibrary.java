@@ -72,12 +72,14 @@ public enum ClientLibrary {
         @Override
         public Application open(String uri) {
             return new Client(
-                    timeout -> new OutageTracking(new JedisConnector(
-                                    ServerUri.parse(uri),
-                                    DefaultJedisClientConfig.builder().build(),
-                                    CONNECT_TIMEOUT,
-                                    timeout)
-                            .open()),
+                    timeout -> new OutageTracking(
+                            new JedisConnector(
+                                            ServerUri.parse(uri),
+                                            DefaultJedisClientConfig.builder().build(),
+                                            CONNECT_TIMEOUT,
+                                            timeout)
+                                    .open(),
+                            ServerUri.parse(uri).toString()),
                     () -> {});
         }
     };
