@@ -3,6 +3,6 @@
 -- KEYS[1]  none, or a key that selects the shard
 -- ARGV[1]  request  number to give back
 --
--- returns  {1, request}  the server is known
+-- returns  {id, request}  the server is known
 
-return {1, ARGV[1]}
+return {server_id, ARGV[1]}

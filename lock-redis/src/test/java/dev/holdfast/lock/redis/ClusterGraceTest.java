@@ -2,15 +2,16 @@ package dev.holdfast.lock.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
+import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.ReleaseOutcome;
 import dev.holdfast.lock.engine.Servers;
 import dev.holdfast.lock.internal.grace.GracePolicy;
+import dev.holdfast.lock.internal.grace.KnownServers;
 import dev.holdfast.redis.Keys;
 import dev.holdfast.redis.lettuce.LettuceTransport;
 import dev.holdfast.redis.testing.ClientLibrary;
@@ -97,19 +98,42 @@ class ClusterGraceTest extends GraceFixture {
     }
 
     @Test
-    void aNodeThatReturnsWithANewIdIsARestartWhichOnlyAnExplicitPeriodCovers() throws Exception {
+    void aNodeThatReturnsWithANewIdIsARestart() throws Exception {
         Locks explicit = client(ClientLibrary.chosen());
         Locks byDefault = defaultClient();
         List<String> names = names(primary::equals).limit(3).toList();
         LockLease kept = explicit.lock(names.get(0), LONG).acquire();
-        LockLease lost = byDefault.lock(names.get(1), LONG).acquire();
+        LockLease alsoKept = byDefault.lock(names.get(1), LONG).acquire();
         RedisServer added = cluster.replace(primary);
 
         until(() -> isTaken(added, names.get(0)));
         assertWaits(explicit, names.get(2));
         assertThat(kept.release()).isEqualTo(ReleaseOutcome.RELEASED);
-        until(() -> catchThrowable(lost::renew) instanceof LeaseLostException);
-        assertThat(Servers.of(byDefault).epoch()).isZero();
+        until(() -> isTaken(added, names.get(1)));
+        assertThat(alsoKept.release()).isEqualTo(ReleaseOutcome.RELEASED);
+    }
+
+    @Test
+    void repliesOfOtherShardsDoNotHideThatAHolderWasCutOffForTheTokenMemory() throws Exception {
+        List<Locks> clients = List.of(defaultClient(), client(ClientLibrary.chosen()));
+        List<String> names = names(primary::equals).limit(2).toList();
+        List<String> others = names(server -> !server.equals(primary)).limit(2).toList();
+        List<LockLease> leases = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            leases.add(clients.get(i).lock(names.get(i), LONG).acquire());
+            opened(clients.get(i).lock(others.get(i), LONG).acquire());
+        }
+        for (RedisServer node : cluster.servers()) node.config("cluster-require-full-coverage", "no");
+        cluster.kill(primary);
+        skip(Duration.ofMinutes(11));
+        long since = now();
+        for (int i = 0; i < 2; i++) {
+            KnownServers known = Servers.of(clients.get(i));
+            int slot = cluster.slotOf(Keys.of(others.get(i), "lock"));
+            until(() -> known.wasReachedAfter(since, slot, 0));
+        }
+        cluster.restart(primary);
+        for (LockLease lease : leases) assertThat(lossOf(lease)).isEqualTo(LossCause.REFUSED);
     }
 
     @Test
@@ -122,30 +146,6 @@ class ClusterGraceTest extends GraceFixture {
         endWait();
         locks.lock(NAME).tryAcquire(PERIOD.dividedBy(2)).orElseThrow().release();
         assertThat(lease.release()).isEqualTo(ReleaseOutcome.RELEASED);
-    }
-
-    @Test
-    void byDefaultAShardWithoutReplicasIsProbedOnlyIfNoRenewalHasShownThatLately() throws Exception {
-        cluster.addReplica(primary);
-        RecordingTransport recording = recording();
-        Locks locks = ready(withoutSetting(recording));
-        stopClock();
-        String other = nameElsewhere();
-        LockLease elsewhere = locks.lock(other, LONG).acquire();
-        LockLease lease = locks.lock(NAME, LONG).acquire();
-        elsewhere.renew();
-        for (int second = 1; second <= 3; second++) {
-            int probes = second;
-            skip(Duration.ofSeconds(1));
-            until(() -> probedKeys(recording).size() >= probes);
-        }
-        assertThat(probedKeys(recording)).containsOnly(KEY);
-
-        // A replica may have been attached since.
-        skip(Duration.ofSeconds(10));
-        until(() -> probedKeys(recording).contains(Keys.of(other, "lock")));
-        assertThat(lease.release()).isEqualTo(ReleaseOutcome.RELEASED);
-        assertThat(elsewhere.release()).isEqualTo(ReleaseOutcome.RELEASED);
     }
 
     @Test

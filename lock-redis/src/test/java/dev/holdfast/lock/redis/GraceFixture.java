@@ -122,6 +122,10 @@ abstract class GraceFixture {
         return lease.whenLost().toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
 
+    long now() {
+        return clock.nanos();
+    }
+
     void skip(Duration time) {
         skipped.addAndGet(time.toNanos());
     }
