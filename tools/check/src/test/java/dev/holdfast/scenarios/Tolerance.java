@@ -53,8 +53,8 @@ final class Tolerance {
         // Even under a pause, the replica may be promoted before it has confirmed the last write.
         if (primitive.isDurable()) harms.add(primitive.isCounter() ? UNKNOWN_INCREMENT : REFUSAL);
         if (!event.losesWrites() || primitive.hasGracePeriod()) return harms;
-        // By default, holders reclaim their leases after a promotion. Plain locks do not.
-        boolean reclaims = event.electsPrimary() || event == Event.MOVED_ADDRESS;
+        // By default, holders reclaim their leases after a promotion or a restart. Plain locks do not.
+        boolean reclaims = event.electsPrimary() || event == Event.MOVED_ADDRESS || event == Event.EMPTY_RESTART;
         if (reclaims && (primitive == Primitive.LOCK || primitive == Primitive.SEMAPHORE)) return harms;
         // The lost writes may include the session by which Redis deduplicates a retry.
         if (primitive.isCounter()) harms.add(UNKNOWN_INCREMENT);

@@ -49,7 +49,8 @@ import picocli.CommandLine.Option;
             "",
             "A mild phase comes first: default options, and only pauses and partitions of 50 ms to 5 s, "
                     + "slow links and "
-                    + "reconnects. A plain SET NX PX lock runs under the same faults, and Holdfast must survive what that survives.",
+                    + "reconnects. A plain SET NX PX lock runs under the same faults, and Holdfast must survive what that survives, "
+                    + "and also an empty restart of the server.",
             "",
             "The checks also run on deliberately broken locks, and must detect their bugs. The report is "
                     + "a self-contained HTML page. The histories next to it can be rechecked with --judge or by "
@@ -127,9 +128,10 @@ public final class CheckCommand extends DemoCommand {
             names = "--faults",
             paramLabel = "LIST",
             split = ",",
-            description = "faults to inject: kill, pause, cut, partition, slow (clients), crash, freeze, clock "
-                    + "(servers), or none "
-                    + "(default: all that apply)")
+            description =
+                    "faults to inject: kill, pause, cut, partition, slow (clients), crash, freeze, restart, clock "
+                            + "(servers), or none "
+                            + "(default: all that apply)")
     List<String> faults = new ArrayList<>();
 
     @Option(

@@ -11,6 +11,7 @@ public enum Fault {
     SLOW("the link of a client is slow, and not equally so in both directions"),
     CRASH("a server is killed"),
     FREEZE("a server is stopped for a while"),
+    RESTART("the server restarts without its data"),
     CLOCK("the clock of the servers is set forward or back");
 
     private final String text;
@@ -31,7 +32,7 @@ public enum Fault {
 
     /** Whether the mild phase has this kind of fault. */
     public boolean canBeMild() {
-        return sparesServers() && this != KILL;
+        return (sparesServers() && this != KILL) || this == RESTART;
     }
 
     @Override

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * The mild phase: Holdfast with default options beside a plain {@code SET NX PX} lock, under the same faults. No fault
- * comes near the TTL, so none excuses an overlap or a lost lease.
+ * comes near the TTL, so none excuses an overlap or a lost lease. Only the plain lock may suffer from the empty restart at the end.
  *
  * @param omitted the faults that could not be injected
  */
@@ -40,9 +40,17 @@ public record Comparison(Score holdfast, Score plain, List<Disturbance> disturba
      * @param clients how many clients got a lock
      * @param longestWait in microseconds, including the retries after failed calls
      * @param details the first overlaps, losses and starved waiters
+     * @param harmedBeforeRestart whether there was an overlap or a loss that the empty restart does not explain
      */
     public record Score(
-            long holds, long clients, long overlaps, long lost, long starved, long longestWait, List<String> details) {
+            long holds,
+            long clients,
+            long overlaps,
+            long lost,
+            long starved,
+            long longestWait,
+            List<String> details,
+            boolean harmedBeforeRestart) {
 
         boolean isClean() {
             return overlaps + lost + starved == 0;
@@ -63,7 +71,7 @@ public record Comparison(Score holdfast, Score plain, List<Disturbance> disturba
 
     /** Returns the verdict on Holdfast. It is unknown if nobody competed, or if the faults were not mild after all. */
     public Verdict verdict() {
-        if (plain.overlaps() + plain.lost() > 0) {
+        if (plain.harmedBeforeRestart()) {
             return Verdict.UNKNOWN;
         }
         if (!holdfast.isClean()) {
@@ -92,6 +100,11 @@ public record Comparison(Score holdfast, Score plain, List<Disturbance> disturba
                         starved.stream().map(Comparison::describe))
                 .flatMap(lines -> lines.limit(MAX_DETAILS))
                 .toList();
+        long restart = disturbances.stream()
+                .filter(each -> each.fault() == Fault.RESTART)
+                .mapToLong(Disturbance::from)
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
         return new Score(
                 holds.size(),
                 holds.stream().map(RecordedHold::client).distinct().count(),
@@ -99,7 +112,9 @@ public record Comparison(Score holdfast, Score plain, List<Disturbance> disturba
                 lost.size(),
                 starved.size(),
                 waits.stream().mapToLong(wait -> wait.to() - wait.from()).max().orElse(0),
-                details);
+                details,
+                overlaps.stream().anyMatch(each -> each.from() <= restart)
+                        || lost.stream().anyMatch(each -> each.left <= restart));
     }
 
     private static long timeOf(History history, What what, long otherwise) {

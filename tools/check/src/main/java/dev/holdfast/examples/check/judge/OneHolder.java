@@ -65,7 +65,7 @@ final class OneHolder {
     private static boolean stalls(Disturbance disturbance, RecordedHold hold) {
         return switch (disturbance.fault()) {
             case PAUSE, PARTITION -> Long.toString(disturbance.number()).equals(hold.client());
-            case CRASH, FREEZE -> true;
+            case CRASH, FREEZE, RESTART -> true;
             case KILL, CUT, SLOW, CLOCK -> false;
         };
     }

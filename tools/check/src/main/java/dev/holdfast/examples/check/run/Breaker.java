@@ -63,7 +63,7 @@ final class Breaker {
                 victim.cables().forEach(cable -> cable.silence(false));
                 yield "client %d was partitioned for %d ms".formatted(victim.number(), step.lasts());
             }
-            case SLOW -> throw new IllegalArgumentException("a fault of the mild phase only");
+            case SLOW, RESTART -> throw new IllegalArgumentException("a fault of the mild phase only");
             case CRASH -> fail(step, true);
             case FREEZE -> fail(step, false);
             case CLOCK -> set(jump);

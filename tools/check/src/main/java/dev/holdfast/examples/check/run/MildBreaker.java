@@ -5,6 +5,7 @@ import dev.holdfast.examples.check.history.Recorder;
 import dev.holdfast.examples.check.history.What;
 import dev.holdfast.examples.check.judge.Comparison;
 import dev.holdfast.examples.check.judge.Judge;
+import dev.holdfast.examples.common.Servers;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * Injects the faults of the mild phase. Each begins while its victim is inside a critical section of both kinds of lock,
  * a few milliseconds after it has acquired Holdfast's. The victim stays inside until the fault is over.
  */
-record MildBreaker(Crew crew, Recorder history) {
+record MildBreaker(Crew crew, Servers servers, Recorder history) {
 
     private static final Duration CATCH_TIMEOUT = Duration.ofSeconds(1);
     private static final int MIN_DELAY_MILLIS = 5;
@@ -36,7 +37,7 @@ record MildBreaker(Crew crew, Recorder history) {
         detained.forEach(Runnable::run);
     }
 
-    private static String inflict(Plan.Step step, Crew.Member victim) throws IOException, InterruptedException {
+    private String inflict(Plan.Step step, Crew.Member victim) throws IOException, InterruptedException {
         return switch (step.fault()) {
             case PAUSE -> {
                 victim.jvm().freeze();
@@ -62,6 +63,11 @@ record MildBreaker(Crew crew, Recorder history) {
                 victim.cables().forEach(cable -> cable.delay(0, 0));
                 yield " had a slow link for " + step.lasts() + " ms: requests took " + up + " ms, replies " + down
                         + " ms";
+            }
+            case RESTART -> {
+                servers.primaryOf("", 0).restart();
+                TimeUnit.MILLISECONDS.sleep(step.lasts());
+                yield " held its locks while the server restarted empty, and for " + step.lasts() + " ms more";
             }
             case KILL, CRASH, FREEZE, CLOCK -> throw new IllegalArgumentException("not a mild fault: " + step.fault());
         };

@@ -6,10 +6,13 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Random;
 
-/** The faults of the mild phase. A plain lock with the default TTL survives each of them. */
+/** The faults of the mild phase. A plain lock with the default TTL survives each of them, except {@link #RESTART}. */
 final class MildPlan {
 
     static final long BETWEEN_MILLIS = 500;
+
+    /** The last step, because a plain lock does not survive it. The victim holds on until the default pause of 3 s is over. */
+    static final Plan.Step RESTART = new Plan.Step(Fault.RESTART, 0, 4_500, 0);
 
     private static final long SHORTEST_MILLIS = 50;
     private static final long LONGEST_MILLIS = 5_000;

@@ -38,8 +38,9 @@ final class Plan {
 
     /** At least one fault if there are any, and each kind once before one comes again. */
     static List<Step> of(long seed, Collection<Fault> chosen, long millis, long leaseMillis) {
-        List<Fault> faults =
-                chosen.stream().filter(fault -> fault != Fault.SLOW).toList();
+        List<Fault> faults = chosen.stream()
+                .filter(fault -> fault != Fault.SLOW && fault != Fault.RESTART)
+                .toList();
         Random random = new Random(seed);
         List<Step> steps = new ArrayList<>();
         List<Fault> deck = new ArrayList<>();
@@ -63,7 +64,7 @@ final class Plan {
 
     private static long lasts(Fault fault, long leaseMillis, Random random) {
         return switch (fault) {
-            case KILL, CUT, SLOW, CLOCK -> 0;
+            case KILL, CUT, SLOW, RESTART, CLOCK -> 0;
             case PAUSE -> leaseMillis + 500 + random.nextInt(1_000);
             case PARTITION -> 500 + random.nextInt((int) leaseMillis + 1_000);
             case CRASH, FREEZE -> 300 + random.nextInt(1_500);

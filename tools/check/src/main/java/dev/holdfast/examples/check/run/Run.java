@@ -68,6 +68,9 @@ public final class Run implements AutoCloseable {
         keeper = new Keeper(workshop.connect(servers.uri(), UnaryOperator.identity()), prefix);
         workshop.add(keeper::sweep);
         leaveConnectionsAloneIfNeeded();
+        if (settings.mild() && settings.setUp() != SetUp.SINGLE) {
+            omit(Fault.RESTART, "only a single server is restarted empty");
+        }
         writeFacts();
         Task.Common task = new Task.Common(
                 settings.seed(),
@@ -113,8 +116,13 @@ public final class Run implements AutoCloseable {
         String name = settings.setUp().text();
         return switch (settings.setUp()) {
             case GIVEN -> Servers.given(settings.redis().toArray(String[]::new));
-            // Writes each change to its file before it answers, and so keeps everything when it is killed.
-            case SINGLE -> Servers.start(name, 1, none -> launcher.start("--appendonly", "yes", "--appendfsync", "no"));
+            // For severe faults it writes each change to its file before it answers, and so keeps everything when it is
+            // killed.
+            case SINGLE ->
+                Servers.start(
+                        name,
+                        1,
+                        none -> launcher.start("--appendonly", settings.mild() ? "no" : "yes", "--appendfsync", "no"));
             case QUORUM -> Servers.start(name, 3, launcher);
             case SENTINEL -> new SentinelServers(launcher);
             case CLUSTER -> new ClusterServers(launcher);
@@ -201,7 +209,7 @@ public final class Run implements AutoCloseable {
         crew.awaitWrites(WARM_UP_WRITES, LONGEST_WARM_UP);
         history.add(WHO, What.WARM, "", 0);
         long begun = TimeSource.system().nanos();
-        MildBreaker breaker = new MildBreaker(crew, history);
+        MildBreaker breaker = new MildBreaker(crew, servers, history);
         long millis = settings.seconds() * 1_000L;
         long next = 0;
         for (Plan.Step step : MildPlan.of(settings.seed(), faults, millis)) {
@@ -210,6 +218,10 @@ public final class Run implements AutoCloseable {
             next = millisSince(begun) + MildPlan.BETWEEN_MILLIS;
         }
         awaitTime(begun, Math.max(millis, next), progress);
+        if (faults.contains(Fault.RESTART)) {
+            breaker.inflict(MildPlan.RESTART);
+            TimeUnit.MILLISECONDS.sleep(MildPlan.BETWEEN_MILLIS);
+        }
         history.add(WHO, What.ENDS, "", 0);
         crew.end();
     }

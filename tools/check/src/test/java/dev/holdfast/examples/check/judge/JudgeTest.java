@@ -117,6 +117,14 @@ final class JudgeTest {
     }
 
     @Test
+    void anEmptyRestartExcusesOnlyThePlainLock() {
+        String restart = broken("restart", 101, 5000);
+        String plain = (FIRST + BESIDE).replace("holdfast/", "plain/");
+        assertThat(mild(FIRST + SECOND + plain + restart).verdict()).isEqualTo(Verdict.HELD);
+        assertThat(mild(FIRST + BESIDE + plain + restart).verdict()).isEqualTo(Verdict.BROKEN);
+    }
+
+    @Test
     void aWaiterMayWaitForAPausedHolderButNotStarveOnASlowLink() {
         String waits =
                 FIRST + "10 2.1 asks holdfast/a 0\n20 2.1 fails holdfast/a 0 down\n" + held("2.1", 5500, 5510, 20);

@@ -22,7 +22,7 @@ final class PlanTest {
     void aMinuteHasEveryKindOfFaultAndAQuietEnd() {
         assertThat(plan(42))
                 .extracting(Plan.Step::fault)
-                .containsAll(EnumSet.complementOf(EnumSet.of(Fault.SLOW)))
+                .containsAll(EnumSet.complementOf(EnumSet.of(Fault.SLOW, Fault.RESTART)))
                 .startsWith(Fault.KILL, Fault.PAUSE);
         assertThat(plan(42)).allMatch(step -> step.at() < 60_000 - Plan.QUIET_MILLIS);
     }
