@@ -5,7 +5,6 @@ import io.micronaut.context.annotation.Bean;
 import io.micronaut.context.annotation.Context;
 import io.micronaut.context.annotation.Factory;
 import io.micronaut.context.annotation.Value;
-import java.time.Duration;
 
 /** One client for the application. */
 @Factory
@@ -14,6 +13,6 @@ public class Redis {
     @Context // connects at startup, not on the event loop of the first request
     @Bean(preDestroy = "close")
     Holdfast holdfast(@Value("${holdfast.uri:`redis://localhost:6379`}") String uri) {
-        return Holdfast.builder(uri).gracePeriod(Duration.ofSeconds(10)).connect();
+        return Holdfast.connect(uri);
     }
 }

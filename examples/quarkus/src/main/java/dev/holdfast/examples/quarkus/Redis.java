@@ -5,7 +5,6 @@ import io.quarkus.runtime.Startup;
 import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
-import java.time.Duration;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /** One client for the application. */
@@ -16,7 +15,7 @@ public class Redis {
     @Produces
     @Singleton
     Holdfast holdfast(@ConfigProperty(name = "holdfast.uri", defaultValue = "redis://localhost:6379") String uri) {
-        return Holdfast.builder(uri).gracePeriod(Duration.ofSeconds(10)).connect();
+        return Holdfast.connect(uri);
     }
 
     void close(@Disposes Holdfast holdfast) {

@@ -73,6 +73,7 @@ final class MissingProcessAlertsTest {
     @ParameterizedTest
     @CsvSource({
         "HoldfastLeaseLost, holdfast_lock_lost_total, 5",
+        "HoldfastRedisRestarted, holdfast_lock_grace_periods_total, 5",
         "HoldfastStaleWriteRefused, holdfast_fence_refused_total, 5",
         "HoldfastRenewalFailing, holdfast_lock_renewal_failures_total, 5",
         "HoldfastRedisRefusing, holdfast_redis_failures_total, 5",

@@ -60,6 +60,7 @@ final class RunbookCausesTest {
     private static final String NO_LEADER = "alertname='HoldfastNoLeader'";
     private static final String EXPIRED = "alertname='HoldfastLeaseLost', cause='expired'";
     private static final String FORGOTTEN = "alertname='HoldfastLeaseLost', cause='refused'";
+    private static final String RESTARTED = "alertname='HoldfastRedisRestarted'";
     private static final String STALE_WRITE = "alertname='HoldfastStaleWriteRefused'";
     private static final String RENEWAL_FAILING = "alertname='HoldfastRenewalFailing'";
     private static final String RENEWAL_LATE = "alertname='HoldfastRenewalLate'";
@@ -119,7 +120,7 @@ final class RunbookCausesTest {
                 cause("a lease is dropped", RunbookCausesTest::dropped, ABANDONED, EXPIRED),
                 cause("the maximum hold is exceeded", RunbookCausesTest::heldTooLong, EXPIRED),
                 cause("a failover that the grace period did not cover", RunbookCausesTest::failover, FORGOTTEN),
-                cause("a restart without persistence", lost(12, in -> in.redis.restart()), FORGOTTEN),
+                cause("a restart without persistence", RunbookCausesTest::restart, RESTARTED),
                 cause("FLUSHALL", lost(9, in -> in.send("FLUSHALL")), FORGOTTEN),
                 cause("eviction", lost(9, RunbookCausesTest::evict), FORGOTTEN),
                 cause("a write after the loss", RunbookCausesTest::lateWrite, STALE_WRITE, EXPIRED),
@@ -278,6 +279,14 @@ final class RunbookCausesTest {
         in.redis.command("CONFIG", "SET", "maxmemory", "1");
         assertThatThrownBy(holdfast.counter("views")::increment).isInstanceOf(HoldfastException.class);
         return in.lasting();
+    }
+
+    private static Recording restart(Incident in) throws Exception {
+        LockLease lease = in.hold(in.connect(), 30);
+        in.redis.restart();
+        until(() -> in.scrape().max("holdfast_lock_grace_periods_total") > 0);
+        assertThat(lease.isHeld()).isTrue();
+        return in.once("holdfast_lock_grace_periods_total");
     }
 
     private static Recording otherSize(Incident in) throws Exception {
