@@ -30,7 +30,8 @@ class AbandonedAtTheGateTest extends GraceFixture {
         RedisServer server = opened(RedisServer.start());
         Locks locks = client(
                 new Outage(opened(ClientLibrary.chosen().open(server.uri())).transport()));
-        locks.lock("warm", LONG).acquire().close();
+        // The release of a long lease sends another command. Behind it the orders would be batched, and counted twice.
+        locks.lock("warm").acquire().close();
         opened((AutoCloseable) () -> isBack.complete(true));
         stopClock();
         for (int i = 0; i < AcquisitionGate.SAMPLE; i++) {
