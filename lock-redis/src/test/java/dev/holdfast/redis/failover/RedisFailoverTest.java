@@ -118,8 +118,9 @@ class RedisFailoverTest {
     }
 
     @Test
-    @DisplayName("a client that cannot learn of the new primary may use the old one; the older token is fenced, and"
-            + " its holder is notified")
+    @DisplayName(
+            "a client that is cut off from all Sentinels is refused; one that names only one may use the old primary, but the"
+                    + " older token is fenced, and its holder is notified")
     void aClientThatCannotHearOfTheNewPrimary() throws Exception {
         assumeTrue(
                 ClientLibrary.chosen() == ClientLibrary.LETTUCE,
@@ -128,8 +129,14 @@ class RedisFailoverTest {
                 servers.sentinels().stream().map(FaultProxy::new).toList();
         opened.addAll(proxies);
         Locks informed = client();
+        RedisTransport namingAll = LettuceTransport.connect(
+                SentinelServers.uriOf(proxies.stream().map(FaultProxy::uri).toList()));
+        Locks blocked = Locks.builder(RedisLeaseStore.over(namingAll))
+                .patience(Duration.ofSeconds(3))
+                .build();
+        opened.addAll(List.of(blocked, namingAll));
         Locks cutOff = client(LettuceTransport.connect(
-                SentinelServers.uriOf(proxies.stream().map(FaultProxy::uri).toList())));
+                SentinelServers.uriOf(List.of(proxies.get(0).uri()))));
         informed.lock("warm").acquire().close();
         cutOff.lock("warm").acquire().close();
         proxies.forEach(FaultProxy::blackhole);
@@ -141,6 +148,15 @@ class RedisFailoverTest {
         // No Sentinel demotes the old primary, which still considers itself one.
         servers.sentinels().forEach(servers::freeze);
         servers.thaw(old);
+        Awaitility.await("the old primary notices that its replicas are gone")
+                .atMost(60, TimeUnit.SECONDS)
+                .until(() -> old.command("INFO", "replication").contains("connected_slaves:0"));
+        Awaitility.await()
+                .atMost(60, TimeUnit.SECONDS)
+                .untilAsserted(() -> assertThatThrownBy(
+                                () -> blocked.lock("refused").acquire().close())
+                        .isInstanceOf(BackendUnavailableException.class)
+                        .hasMessageContaining("may have been replaced"));
         LockLease right = acquired(informed, "split");
         LockLease wrong = acquired(cutOff, "split");
         assertThat(old.command("GET", Keys.of("split", "lock"))).isNotEqualTo("(nil)");
