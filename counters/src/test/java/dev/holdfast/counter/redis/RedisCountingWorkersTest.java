@@ -67,7 +67,7 @@ class RedisCountingWorkersTest extends RealClients {
         calls.put("tryAcquire", () -> limiter.tryAcquire(50));
         calls.put("tryAcquire for a time", () -> limiter.tryAcquire(1, Duration.ofSeconds(9)));
         calls.put("once", () -> guard.once("key", () -> "done"));
-        calls.put("offer", () -> sequencer.offer(0, "event"));
+        calls.put("offer", () -> sequencer.offer(1, "event"));
         calls.put("update", () -> value.update(before -> "text"));
         calls.put("window", () -> window.add(1));
         calls.put("close", () -> {
