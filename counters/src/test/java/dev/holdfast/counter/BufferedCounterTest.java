@@ -2,6 +2,7 @@ package dev.holdfast.counter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.holdfast.counter.spi.Operation.Add;
 import dev.holdfast.lock.testing.Logs;
 import dev.holdfast.lock.testing.VirtualTime;
 import java.time.Duration;
@@ -12,6 +13,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Flushes whose answers are lost, refused or late, in virtual time. */
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -95,25 +98,97 @@ class BufferedCounterTest {
         assertThat(buffer.unaccounted()).isZero();
     }
 
-    @Test
-    @DisplayName("amounts with an unknown outcome are counted and reported, and never written again")
-    void amountsWithAnUnknownOutcomeAreUnaccountedFor() {
-        buffer.add(-5);
-        CompletionStage<Void> flush = buffer.flushAsync();
-        store.answer();
-        while (store.waiting() > 0) {
-            store.loseRequest();
+    /** Lets the flush's request fail without a reply until the retry timeout has passed. */
+    private void hang(CompletionStage<Void> flush, Runnable loss) {
+        while (outcome(flush).equals("open")) {
+            loss.run();
             time.advance(Duration.ofMillis(400));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFlushThatOutlastsTheRetryTimeoutIsRepeatedSoonAndTakesEffectOnce(boolean wasExecuted) {
+        buffer.add(5);
+        CompletionStage<Void> flush = buffer.flushAsync();
+        store.answer();
+        hang(flush, wasExecuted ? store::loseAnswer : store::loseRequest);
         assertThat(outcome(flush)).isEqualTo("OutcomeUnknownException");
-        assertThat(buffer.unaccounted()).isEqualTo(5);
-        assertThat(buffer.pending()).isZero();
-        assertThat(heard).containsExactly("unaccounted -5");
-        buffer.add(7);
-        buffer.flushAsync();
+        assertThat(buffer.pending()).isEqualTo(5);
+        buffer.add(2);
+        time.advance(Duration.ofSeconds(1));
         answerAll();
         assertThat(store.value("c")).isEqualTo(7);
+        assertThat(buffer.pending()).isZero();
+        assertThat(buffer.unaccounted()).isZero();
+        assertThat(heard).containsExactly("failed 5");
+    }
+
+    @Test
+    void otherCallsOnTheCounterNeitherJoinNorInvalidateAnUnconfirmedFlush() {
+        AtomicCounter counter = client.counter("c", buffer.options().counter());
+        counter.incrementAsync();
+        buffer.add(50);
+        CompletionStage<Void> flush = buffer.flushAsync();
+        counter.incrementAsync();
+        store.answer();
+        store.answer();
+        hang(flush, store::loseRequest);
+        answerAll();
+        counter.incrementAsync();
+        answerAll();
+        time.advance(Duration.ofSeconds(1));
+        answerAll();
+        assertThat(store.sent).extracting(request -> request.operation()).containsOnly(Add.of(1), Add.of(50));
+        assertThat(store.value("c")).isEqualTo(52);
+        assertThat(buffer.unaccounted()).isZero();
+    }
+
+    @Test
+    void aRefusalOfTheRepetitionDoesNotProveThatNothingWasWritten() {
+        buffer.add(5);
+        CompletionStage<Void> flush = buffer.flushAsync();
+        store.answer();
+        hang(flush, store::loseAnswer);
+        hang(buffer.flushAsync(), () -> store.turnAway(false));
+        buffer.flushAsync();
+        answerAll();
+        assertThat(store.value("c")).isEqualTo(5);
+        assertThat(buffer.pending()).isZero();
+    }
+
+    @Test
+    void anAmountWhoseSessionHasExpiredIsUnaccountedForAndLaterOnesAreWritten() {
+        buffer.add(-5);
+        CompletionStage<Void> first = buffer.flushAsync();
+        store.answer();
+        hang(first, store::loseRequest);
+        buffer.add(7);
+        CompletionStage<Void> second = buffer.flushAsync();
+        store.denySession();
+        answerAll();
+        assertThat(outcome(second)).isEqualTo("OutcomeUnknownException");
+        assertThat(store.value("c")).isEqualTo(7);
         assertThat(buffer.unaccounted()).isEqualTo(5);
+        assertThat(buffer.pending()).isZero();
+        assertThat(heard).containsExactly("failed -5", "unaccounted -5");
+    }
+
+    @Test
+    void closingGivesUpAnAmountWithoutAReply() {
+        buffer.add(5);
+        CompletionStage<Void> closed = ((WriteBehind) buffer).closeAsync();
+        store.answer();
+        hang(closed, store::loseRequest);
+        assertThat(buffer.unaccounted()).isEqualTo(5);
+        assertThat(buffer.pending()).isZero();
+    }
+
+    /** The request is lost, and the store has lost the session when it is repeated. */
+    private void loseTheSession() {
+        store.loseRequest();
+        time.advance(Duration.ofMillis(400));
+        store.denySession();
     }
 
     @Test
@@ -143,10 +218,7 @@ class BufferedCounterTest {
         CompletionStage<Void> nothingNew = buffer.flushAsync();
         buffer.add(2);
         CompletionStage<Void> withMore = buffer.flushAsync();
-        while (buffer.unaccounted() == 0) {
-            store.loseRequest();
-            time.advance(Duration.ofMillis(400));
-        }
+        loseTheSession();
         assertThat(outcome(withMore)).as("its own is sent first").isEqualTo("open");
         CompletionStage<Void> later = buffer.flushAsync();
         answerAll();
@@ -164,10 +236,7 @@ class BufferedCounterTest {
         time.advance(Duration.ofSeconds(10));
         store.answer();
         CompletionStage<Void> behind = buffer.flushAsync();
-        while (store.waiting() > 0) {
-            store.loseRequest();
-            time.advance(Duration.ofMillis(400));
-        }
+        loseTheSession();
         assertThat(outcome(behind)).isEqualTo("OutcomeUnknownException");
         assertThat(buffer.pending()).isZero();
     }
@@ -225,10 +294,7 @@ class BufferedCounterTest {
         answerAll();
         buffer.add(5);
         buffer.flushAsync();
-        while (store.waiting() > 0) {
-            store.loseRequest();
-            time.advance(Duration.ofMillis(400));
-        }
+        loseTheSession();
     }
 
     @Test
@@ -237,7 +303,10 @@ class BufferedCounterTest {
             loseAFlush();
             loseAFlush();
             assertThat(buffer.unaccounted()).isEqualTo(10);
-            assertThat(logs.warnings()).singleElement().asString().contains("\"c\"", "unaccounted()", "patience");
+            assertThat(logs.warnings())
+                    .singleElement()
+                    .asString()
+                    .contains("\"c\"", "unaccounted()", "session retention");
             time.advance(Duration.ofMinutes(1));
             loseAFlush();
             assertThat(logs.warnings()).hasSize(2);

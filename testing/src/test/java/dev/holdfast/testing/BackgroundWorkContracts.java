@@ -191,7 +191,7 @@ class BackgroundWorkContracts {
         boolean isDone() {
             var stored = otherCounters.counter(NAME).getAsync().toCompletableFuture();
             time.settle();
-            // A flush whose outcome stays unknown is not repeated, but accounted for.
+            // A flush that outlasts its session is not repeated, but accounted for.
             return stored.join() + views.unaccounted() == 5 && views.pending() == 0;
         }
     }
