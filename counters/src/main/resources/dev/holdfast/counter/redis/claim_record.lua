@@ -2,8 +2,8 @@
 --
 -- KEYS[1]  record   string KIND TOKEN OWNER REST. KIND claim: REST is until when, in server microseconds; the key
 --                   stays 48 h longer. KIND result: REST is the text; expires with it; an OWNER with :none at its end
---                   says that there is no result, only that the work is done. KIND free: given up or forgotten, stays
---                   48 h
+--                   says that there is no result, only that the work is done; REST is then empty, or 'unencodable' if
+--                   the codec failed. KIND free: given up or forgotten, stays 48 h
 -- ARGV[last]  request  number to give back
 --
 -- returns  nothing; defines now, record, busy, finished, free, put, claim, is_lost; needs ask, odd
