@@ -40,6 +40,21 @@ class PendingCommandsTest {
     }
 
     @Test
+    void aCommandThatEndsOutOfOrderIsNoLongerPending() {
+        PendingCommands.Command read = sent("read");
+        PendingCommands.Command write = commands.begin(List.of("SET", "k", "v"), null, false, true, failure -> {});
+        commands.close();
+        assertThat(commands.mayRunLate()).isFalse();
+
+        write.fail(new IllegalStateException("cancelled"));
+        assertThat(commands.mayRunLate()).isTrue();
+
+        read.received(List.of("value"), null);
+        time.advance(Duration.ofSeconds(1));
+        assertThat(time.pending()).as("the timer stops with an empty queue").isZero();
+    }
+
+    @Test
     void noNumberPassesForATag() {
         for (int i = 0; i < 2_000; i++) assertThat(RequestTags.next()).doesNotMatch("-?\\w*");
     }
