@@ -6,7 +6,7 @@ import dev.holdfast.counter.id.IdSequence;
 import java.io.PrintStream;
 
 /**
- * Numbers that are unique across all JVMs: consecutive invoice numbers, and ids that do not need a round trip each. A
+ * Numbers that are unique across all JVMs: consecutive ticket numbers, and ids that do not need a round trip each. A
  * number leaves a gap if its reply is lost for good, or if the work that took it fails.
  * The only argument is the address of Redis.
  */
@@ -20,8 +20,8 @@ public final class IdsExample {
 
     static void run(String redis, PrintStream out) {
         try (Holdfast holdfast = Holdfast.connect(redis)) {
-            IdSequence invoices = IdSequence.on(holdfast.counters(), "invoices", IdOptions.strict());
-            for (int i = 0; i < 3; i++) out.println("invoice " + invoices.next());
+            IdSequence tickets = IdSequence.on(holdfast.counters(), "tickets", IdOptions.strict());
+            for (int i = 0; i < 3; i++) out.println("ticket " + tickets.next());
 
             // One round trip reserves some thousand ids. Ids that a process does not use are never given to another
             // one.

@@ -105,9 +105,9 @@ final class FeatureExamplesTest {
     }
 
     @Test
-    void invoicesHaveNoGapAndOtherIdsGrow() throws Exception {
+    void ticketsHaveNoGapAndOtherIdsGrow() throws Exception {
         List<String> lines = lines(IdsExample::run);
-        assertThat(lines.subList(0, 3)).containsExactly("invoice 1", "invoice 2", "invoice 3");
+        assertThat(lines.subList(0, 3)).containsExactly("ticket 1", "ticket 2", "ticket 3");
         assertThat(lines.get(3)).isEqualTo("a thousand ids later: larger by 1000");
     }
 
