@@ -68,6 +68,43 @@ class PermitsTest {
         }
     }
 
+    static class Patient {
+        @Permits(name = "partner", limit = 1, policy = Permits.Policy.REJECT, waitFor = "50ms")
+        public void briefly() {}
+
+        @Permits(name = "partner", limit = 1, policy = Permits.Policy.REJECT, waitFor = "1m")
+        public Mono<String> patiently() {
+            return Mono.just("done");
+        }
+    }
+
+    @Test
+    void aCallWaitsForItsTimeBeforeItIsRejected() throws InterruptedException {
+        try (AnnotationConfigApplicationContext beans = Beans.with(Patient.class)) {
+            Patient patient = beans.getBean(Patient.class);
+            PermitLease only =
+                    beans.getBean(Holdfast.class).semaphore("partner", 1).acquire();
+            CompletableFuture<String> waiting = patient.patiently().toFuture();
+            assertThatThrownBy(patient::briefly)
+                    .isInstanceOf(BusyException.class)
+                    .hasMessageContaining("busy for 50 ms");
+            assertThat(waiting).isNotDone();
+            only.release();
+            assertThat(waiting.join()).isEqualTo("done");
+        }
+    }
+
+    static class WaitsAndBlocks {
+        @Permits(name = "gateway", limit = 1, waitFor = "1s")
+        public void call() {}
+    }
+
+    @Test
+    void aWaitNeedsThePolicyReject() {
+        assertThatThrownBy(() -> Beans.with(WaitsAndBlocks.class))
+                .hasMessageContaining("waitFor needs policy = REJECT");
+    }
+
     @Test
     void aLimitIsNeeded() {
         assertThatThrownBy(() -> Beans.with(Unlimited.class))
