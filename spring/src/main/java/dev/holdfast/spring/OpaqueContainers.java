@@ -1,16 +1,16 @@
 package dev.holdfast.spring;
 
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 import java.util.stream.BaseStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.ReactiveAdapterRegistry;
-import org.springframework.util.ClassUtils;
 
 /** Recognizes the containers whose text omits their content, and so is no key. The text of a map or another iterable may be one. */
 final class OpaqueContainers {
 
-    /** By name, because Spring Data is optional. */
-    private static final String SPRING_DATA_PAGE = "org\\.springframework\\.data\\.domain\\.(Page|Slice)Impl";
+    /** The text of Spring Data's pages and slices, and of their subclasses. One with its own text may be a key. */
+    private static final Pattern PAGE = Pattern.compile("(Page \\d+ of|Slice) \\d+ containing \\S+ instances");
 
     private OpaqueContainers() {}
 
@@ -26,11 +26,7 @@ final class OpaqueContainers {
                 && ReactiveAdapterRegistry.getSharedInstance().getAdapter(value.getClass()) != null;
     }
 
-    /** A subclass with its own {@code toString()} may be a key. */
     private static boolean printsAsPage(Object value) {
-        return ClassUtils.getMethod(value.getClass(), "toString")
-                .getDeclaringClass()
-                .getName()
-                .matches(SPRING_DATA_PAGE);
+        return PAGE.matcher(value.toString()).matches();
     }
 }
