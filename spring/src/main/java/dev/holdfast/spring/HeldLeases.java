@@ -46,9 +46,9 @@ final class HeldLeases {
     }
 
     static void leave(Map<Key, @Nullable SharedLease> outer) {
-        HeldLeases holds = own();
-        outer.forEach(holds::replace);
-        if (holds.byName.isEmpty()) HOLDS.remove();
+        // The lambda captures nothing, because the work may have filled the heap.
+        outer.forEach((key, hold) -> own().replace(key, hold));
+        if (own().byName.isEmpty()) HOLDS.remove();
     }
 
     private @Nullable SharedLease replace(Key key, @Nullable SharedLease hold) {
