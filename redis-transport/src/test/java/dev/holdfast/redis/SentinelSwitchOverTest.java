@@ -10,6 +10,7 @@ import dev.holdfast.redis.testing.ClientLibrary.Application;
 import dev.holdfast.redis.testing.RedisServer;
 import dev.holdfast.redis.testing.ReplicatedServers;
 import dev.holdfast.redis.testing.SentinelServers;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumMap;
@@ -59,7 +60,13 @@ class SentinelSwitchOverTest {
         // A Sentinel refuses until it has seen the replica.
         eventually(() -> sentinel.command("SENTINEL", "FAILOVER", NAME).equals("OK"));
         eventually(() -> {
-            long now = millis(promoted);
+            long now;
+            try {
+                now = millis(promoted);
+            } catch (UncheckedIOException killed) {
+                // The promotion kills all connections of that server.
+                return false;
+            }
             String named = sentinel.command("SENTINEL", "GET-MASTER-ADDR-BY-NAME", NAME);
             if (named.endsWith("\n" + promoted.port())) return true;
             notAnnouncedAt.set(now);
