@@ -10,7 +10,7 @@ import org.springframework.core.ReactiveAdapterRegistry;
 final class OpaqueContainers {
 
     /** The text of Spring Data's pages and slices, and of their subclasses. One with its own text may be a key. */
-    private static final Pattern PAGE = Pattern.compile("(Page \\d+ of|Slice) \\d+ containing \\S+ instances");
+    private static final Pattern PAGE = Pattern.compile("(Page \\p{Nd}+ of|Slice) \\p{Nd}+ containing \\S+ instances");
 
     private OpaqueContainers() {}
 
