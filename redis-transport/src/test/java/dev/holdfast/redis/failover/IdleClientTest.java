@@ -312,9 +312,10 @@ class IdleClientTest {
         assertServedBy(group.next, client.grant(), 5000);
     }
 
-    /** The fake Sentinels report no other Sentinel, as one does that has just started. */
+    /** The Sentinels report no other Sentinel, as one does that has just started. */
     @Test
     void oneSentinelIsNoMajorityForAClientThatStartedWithIt() {
+        group.sentinels.forEach(each -> each.knownPeers = 0);
         Client idle = group.client(group.sentinels.subList(0, 1));
         idle.holds = false;
         group.advance(60_000);
