@@ -2,8 +2,8 @@
  * The grace period, as in NFS (RFC 7530, 9.6.2) and Chubby: after Redis may have lost locks, their holders come first. Not exported.
  *
  * <ol>
- *   <li>A client has one of two {@link GracePolicy policies}, and uses its store through a {@link ReclaimingStore}. {@link DefaultGrace}
- *       opens that view without a setting. An {@link UnprotectedLock} has none.
+ *   <li>A client has one of two {@link GracePolicy policies}, and uses its store through a {@link ReclaimingStore}. An {@link
+ *       UnprotectedLock} has none.
  *   <li>A checked request lists the {@link KnownServers}. Any other server does not execute it, and replies with its identity and {@link
  *       Shard}. Holders also probe once a second.
  *   <li>If that server has replaced another, a new epoch begins, and the client reclaims its leases there at once.
