@@ -4,12 +4,13 @@ import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Durations;
 import dev.holdfast.lock.internal.grace.GracePolicy;
+import dev.holdfast.lock.internal.grace.KnownServers;
+import dev.holdfast.lock.internal.grace.ReclaimingStore;
+import dev.holdfast.lock.spi.LeaseStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.Properties;
-import org.jspecify.annotations.Nullable;
 
 /** The line by which an operator finds the instance of a holder that no longer replies, of which the inspector shows only the id. */
 final class StartupLog {
@@ -22,13 +23,17 @@ final class StartupLog {
      * Logs that a client has started.
      *
      * @param server with the namespace, and without credentials
-     * @param gracePeriod null for the default
+     * @param store as the client uses it
      */
-    static void log(Locks client, String server, @Nullable Duration gracePeriod) {
-        String period = gracePeriod == null
-                ? Durations.text(GracePolicy.DEFAULT.period()) + " (default)"
-                : gracePeriod.isZero() ? "none" : Durations.text(gracePeriod);
+    static void log(Locks client, String server, LeaseStore store) {
+        String period = store instanceof ReclaimingStore view ? periodOf(view.servers()) : "none";
         LOG.log(Level.INFO, "Holdfast " + version() + ": " + client + " uses " + server + ", grace period " + period);
+    }
+
+    private static String periodOf(KnownServers servers) {
+        if (!servers.isEnabled()) return "off";
+        GracePolicy policy = servers.policy();
+        return Durations.text(policy.period()) + (policy.isDefault() ? " (default)" : "");
     }
 
     /** The manifest would not do: the module path hides it, and a shaded jar has the application's. */

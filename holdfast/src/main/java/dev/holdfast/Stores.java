@@ -10,9 +10,12 @@ import dev.holdfast.lock.memory.InMemoryMeetingStore;
 import dev.holdfast.lock.redis.RedisLeaseStore;
 import dev.holdfast.lock.redis.RedisMeetingStore;
 import dev.holdfast.lock.spi.LeaseStore;
+import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.RedisTransport;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stores behind one {@link Holdfast}.
@@ -27,9 +30,11 @@ record Stores(
         Optional<RedisTransport> transport,
         Supplier<ConnectionStatus> status) {
 
-    static Stores over(RedisTransport transport) {
+    /** @param gracePeriod null for the default */
+    static Stores over(RedisTransport transport, @Nullable Duration gracePeriod) {
+        LeaseStore leases = RedisLeaseStore.over(transport);
         return new Stores(
-                RedisLeaseStore.over(transport),
+                Duration.ZERO.equals(gracePeriod) ? leases : leases.withGracePeriod(gracePeriod, TimeSource.system()),
                 RedisCounterStore.over(transport),
                 RedisMeetingStore.over(transport),
                 Optional.of(transport),

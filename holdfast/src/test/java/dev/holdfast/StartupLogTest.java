@@ -53,6 +53,13 @@ class StartupLogTest {
                         " uses " + address + ", grace period none", " uses " + address + ", grace period 10 s");
     }
 
+    @Test
+    void itSaysThatTheGracePeriodIsOffWhereTheServerCannotBeIdentified() {
+        server.command("ACL", "SETUSER", "blind", "on", ">secret", "~*", "&*", "+@all", "-info");
+        Holdfast.connect(server.uri("blind", "secret")).close();
+        assertThat(lines()).singleElement().asString().endsWith(", grace period off");
+    }
+
     private List<String> lines() {
         return logs.messages().stream()
                 .filter(line -> line.startsWith("Holdfast "))
