@@ -42,7 +42,7 @@ public final class GraceWait extends Exception {
         return wait != null && wait.isPause ? wait : null;
     }
 
-    /** {@return whether this is the default policy's wait, which stops the caller's clock and never reaches a caller as a failure} */
+    /** {@return whether this is the default policy's wait, which stops the caller's clock, and fails a call only in a crash loop} */
     public boolean isPause() {
         return isPause;
     }
