@@ -27,6 +27,22 @@ final class Refusal {
         return explain(first, message);
     }
 
+    /** For a failure of the lock client that searches for deadlocks, at servers that have passed their own checks. */
+    static Finding explainClient(String message) {
+        if (message.contains("may have been replaced"))
+            return Finding.problem(
+                    "failover",
+                    "this host reaches only a minority of the Sentinels, so all calls fail: " + message,
+                    "Start the Sentinels or the replica that are down, or repair the network between the hosts. If those"
+                            + " Sentinels are gone for good, run SENTINEL RESET NAME on the others.");
+        return Finding.note(
+                "deadlocks",
+                "the deadlock check was skipped: " + message,
+                message.contains("NOPERM")
+                        ? "Check the ACL permissions for inspection: see docs/security.md."
+                        : "Fix any problem above, and run holdfast inspect --deadlocks.");
+    }
+
     private static boolean isWrongPassword(String message) {
         return message.contains("WRONGPASS")
                 || message.contains("invalid password")
