@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.internal.Failures;
+import dev.holdfast.redis.NamespacedTransport;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.redis.Script;
 import dev.holdfast.redis.cluster.FakeCluster.FakeNode;
+import dev.holdfast.redis.internal.Sharded;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -50,6 +52,15 @@ class ClusterTransportTest {
     void aScriptGoesStraightToTheOwnerOfItsSlot() {
         for (int shard = 0; shard < 4; shard++) assertServedBy(cluster.nodes.get(shard), shard);
         assertThat(total(node -> node.received)).isEqualTo(4);
+    }
+
+    @Test
+    void theShardOfAKeyIsKnownThroughWrappers() {
+        Sharded shards = Sharded.of(
+                NamespacedTransport.in("a").apply(NamespacedTransport.in("b").apply(cluster.transport)));
+        for (int shard = 0; shard < 4; shard++)
+            assertThat(shards.shardOf(FakeCluster.keyOf(shard)))
+                    .isEqualTo(cluster.nodes.get(shard).address.toString());
     }
 
     @Test
