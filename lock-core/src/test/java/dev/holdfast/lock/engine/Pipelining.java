@@ -11,4 +11,11 @@ public final class Pipelining {
     public static boolean isActive(Locks locks) {
         return EngineAccess.client(locks).resources().stream().anyMatch(LocalResource::hasParallelAttempts);
     }
+
+    public static boolean isMixed(Locks locks) {
+        return EngineAccess.client(locks).resources().stream()
+                .filter(resource ->
+                        resource.hasParallelAttempts() && !resource.waiting().isEmpty())
+                .anyMatch(resource -> resource.parallel().areMixed());
+    }
 }

@@ -59,6 +59,7 @@ final class Caller implements Actor {
         stage.whenComplete((lease, failure) -> settled(operation, asked, lease, failure));
         if (simulation.bursts && Pipelining.isActive(process.locks))
             simulation.eventCounts.count(Event.PARALLEL_ATTEMPT);
+        if (simulation.mixed && Pipelining.isMixed(process.locks)) simulation.eventCounts.count(Event.MIXED_ATTEMPTS);
         if (verb > 3 && random.nextDouble() < simulation.faults.givingUp())
             process.after(random.nextDouble() * simulation.faults.lease() * 2, () -> giveUp(asked, stage));
         // A revocation at a random time would hardly ever meet a grant whose reply is in flight.
@@ -79,7 +80,9 @@ final class Caller implements Actor {
             case SEVERAL -> random.nextInt(3) == 0 ? LockOperation.to(process.locks.lock(name, options())) : several();
             case SEMAPHORE -> {
                 int size = simulation.size(which);
-                int permits = isLarge() ? 1 + random.nextInt(size) : 1;
+                int permits = isLarge()
+                        ? 1 + random.nextInt(size)
+                        : simulation.mixed ? 1 + random.nextInt(Math.min(size, 4)) : 1;
                 yield LockOperation.to(process.locks.semaphore(name, size).withOptions(options()), permits);
             }
             case READ_WRITE ->
@@ -103,7 +106,7 @@ final class Caller implements Actor {
 
     private LeaseOptions options() {
         int lease = simulation.faults.lease();
-        if (simulation.bursts && random.nextInt(10) > 0) {
+        if (simulation.bursts && random.nextInt(simulation.mixed ? 2 : 10) > 0) {
             LeaseOptions usual = LeaseOptions.defaults().withDuration(Duration.ofMillis(lease));
             // Readers with the default options share one request.
             return simulation.scenario == Scenario.READ_WRITE ? usual.withRenewal(LeaseOptions.Renewal.MANUAL) : usual;

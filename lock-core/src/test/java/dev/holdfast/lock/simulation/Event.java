@@ -29,6 +29,8 @@ enum Event {
     /** Two callers hold one name at the same time, as permits and readers may. */
     HELD_TOGETHER(SEMAPHORE, READ_WRITE),
     PARALLEL_ATTEMPT(SEMAPHORE, READ_WRITE),
+    /** Parallel attempts for requests that differ in their permits or options. */
+    MIXED_ATTEMPTS(SEMAPHORE, READ_WRITE),
     MANY_PERMITS(SEMAPHORE),
     ALL_PERMITS(SEMAPHORE),
     GROWTH(SEMAPHORE),
