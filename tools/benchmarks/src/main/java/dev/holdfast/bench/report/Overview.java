@@ -79,9 +79,12 @@ public final class Overview {
             new Row("semaphore", "Semaphore with 4 permits, 16 threads"),
             new Row("large-semaphore-1ms+", "1 000 permits, 200 threads, 100 ms holds"),
             new Row("large-semaphore-10ms+", "1 000 permits, 200 threads, 100 ms holds"),
+            new Row("weighted-permits+", "1 to 10 of 1 000 permits, 32 threads"),
             new Row("read-write", "Read/write lock, 10 % writes, 16 threads"),
             new Row("increment-1", "Increment one counter, 1 thread"),
             new Row("increment-64", "Increment one counter, 64 threads"),
+            new Row("mixed-counter+", "Mixed asynchronous calls of one counter, 1 000 in flight"),
+            new Row("limiter-batch+", "A batch of 50 000 rate limiter calls"),
             new Row("uncontended-1+", "Lock and unlock, 1 thread"),
             new Row("uncontended-16+", "Lock and unlock, 16 threads, separate locks"),
             new Row("jvms-1-0ms+", "One lock, 3 JVMs of 1 thread, 0 ms holds"));

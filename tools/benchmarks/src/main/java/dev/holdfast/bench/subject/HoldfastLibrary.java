@@ -2,6 +2,7 @@ package dev.holdfast.bench.subject;
 
 import dev.holdfast.Holdfast;
 import dev.holdfast.HoldfastQuorum;
+import dev.holdfast.counter.AtomicCounter;
 import dev.holdfast.counter.BoundedCounter;
 import dev.holdfast.counter.rate.RateLimit;
 import dev.holdfast.lock.DistributedLock;
@@ -170,6 +171,10 @@ record HoldfastLibrary(Holdfast holdfast, LeaseOptions options, Runnable disconn
                     permit.close();
                 };
             }
+            case WEIGHTED_SEMAPHORE -> {
+                DistributedSemaphore semaphore = holdfast.semaphore(name, Use.MANY_PERMITS);
+                yield () -> semaphore.acquire(Use.anyWeight()).close();
+            }
             case READ_LOCK -> acquireAndRelease(holdfast.readWriteLock(name).readLock());
             case WRITE_LOCK -> acquireAndRelease(holdfast.readWriteLock(name).writeLock());
             case COUNTER -> holdfast.counter(name)::increment;
@@ -194,6 +199,22 @@ record HoldfastLibrary(Holdfast holdfast, LeaseOptions options, Runnable disconn
     @Override
     public Supplier<CompletionStage<Long>> asyncCounter(String name) {
         return holdfast.counter(name)::incrementAsync;
+    }
+
+    @Override
+    public List<Supplier<CompletionStage<?>>> asyncCounterCalls(String name) {
+        AtomicCounter counter = holdfast.counter(name);
+        return List.of(
+                counter::incrementAsync,
+                () -> counter.setAsync(1),
+                () -> counter.compareAndSetAsync(1, 2),
+                () -> counter.expireAfterAsync(Duration.ofHours(1)),
+                counter::getAsync);
+    }
+
+    @Override
+    public Supplier<CompletionStage<?>> asyncLimiter(String name) {
+        return holdfast.rateLimiter(name, RateLimit.perSecond(Use.RATE_PER_SECOND))::tryAcquireAsync;
     }
 
     @Override

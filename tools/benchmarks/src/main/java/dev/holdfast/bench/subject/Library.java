@@ -1,6 +1,7 @@
 package dev.holdfast.bench.subject;
 
 import java.io.Closeable;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -26,6 +27,16 @@ public interface Library extends Closeable {
     /** Adds 1 to a counter without waiting for the result. */
     default Supplier<CompletionStage<Long>> asyncCounter(String name) {
         throw new UnsupportedOperationException("this library has no asynchronous counter");
+    }
+
+    /** Increments, sets, compares and sets, expires and reads one counter, each without waiting for the result. */
+    default List<Supplier<CompletionStage<?>>> asyncCounterCalls(String name) {
+        throw new UnsupportedOperationException("this library has no asynchronous counter");
+    }
+
+    /** As {@link Use#RATE_LIMITER}, without waiting for the result. */
+    default Supplier<CompletionStage<?>> asyncLimiter(String name) {
+        throw new UnsupportedOperationException("this library has no asynchronous rate limiter");
     }
 
     /** Disconnects. Held locks may be left to expire. */

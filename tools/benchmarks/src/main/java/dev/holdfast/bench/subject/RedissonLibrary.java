@@ -1,12 +1,14 @@
 package dev.holdfast.bench.subject;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 import org.redisson.Redisson;
+import org.redisson.api.RAtomicLong;
 import org.redisson.api.RIdGenerator;
 import org.redisson.api.RLock;
 import org.redisson.api.RPermitExpirableSemaphore;
@@ -64,6 +66,11 @@ record RedissonLibrary(RedissonClient client, boolean fair) implements Library {
                     semaphore.release(permit);
                 };
             }
+            case WEIGHTED_SEMAPHORE -> {
+                RPermitExpirableSemaphore semaphore = client.getPermitExpirableSemaphore(name);
+                semaphore.trySetPermits(Use.MANY_PERMITS);
+                yield () -> semaphore.release(semaphore.acquire(Use.anyWeight(), LEASE_MILLIS, TimeUnit.MILLISECONDS));
+            }
             case READ_LOCK -> lockAndUnlock(client.getReadWriteLock(name).readLock());
             case WRITE_LOCK -> lockAndUnlock(client.getReadWriteLock(name).writeLock());
             case COUNTER -> client.getAtomicLong(name)::incrementAndGet;
@@ -71,11 +78,7 @@ record RedissonLibrary(RedissonClient client, boolean fair) implements Library {
                 client.getAtomicLong(name).incrementAndGet();
                 yield client.getAtomicLong(name)::get;
             }
-            case RATE_LIMITER -> {
-                RRateLimiter limiter = client.getRateLimiter(name);
-                limiter.trySetRate(RateType.OVERALL, Use.RATE_PER_SECOND, Duration.ofSeconds(1));
-                yield limiter::tryAcquire;
-            }
+            case RATE_LIMITER -> limiter(name)::tryAcquire;
             case IDS -> {
                 RIdGenerator generator = client.getIdGenerator(name);
                 generator.tryInit(1, 5_000);
@@ -83,6 +86,12 @@ record RedissonLibrary(RedissonClient client, boolean fair) implements Library {
             }
             default -> Library.super.open(use, name);
         };
+    }
+
+    private RRateLimiter limiter(String name) {
+        RRateLimiter limiter = client.getRateLimiter(name);
+        limiter.trySetRate(RateType.OVERALL, Use.RATE_PER_SECOND, Duration.ofSeconds(1));
+        return limiter;
     }
 
     private static Action lockAndUnlock(Lock lock) {
@@ -95,6 +104,22 @@ record RedissonLibrary(RedissonClient client, boolean fair) implements Library {
     @Override
     public Supplier<CompletionStage<Long>> asyncCounter(String name) {
         return client.getAtomicLong(name)::incrementAndGetAsync;
+    }
+
+    @Override
+    public List<Supplier<CompletionStage<?>>> asyncCounterCalls(String name) {
+        RAtomicLong counter = client.getAtomicLong(name);
+        return List.of(
+                counter::incrementAndGetAsync,
+                () -> counter.setAsync(1),
+                () -> counter.compareAndSetAsync(1, 2),
+                () -> counter.expireAsync(Duration.ofHours(1)),
+                counter::getAsync);
+    }
+
+    @Override
+    public Supplier<CompletionStage<?>> asyncLimiter(String name) {
+        return limiter(name)::tryAcquireAsync;
     }
 
     @Override

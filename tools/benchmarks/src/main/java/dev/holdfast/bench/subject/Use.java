@@ -1,5 +1,7 @@
 package dev.holdfast.bench.subject;
 
+import java.util.concurrent.ThreadLocalRandom;
+
 /** What libraries offer, each as one operation that is repeated. */
 public enum Use {
     /** Acquire and release a lock. */
@@ -8,6 +10,8 @@ public enum Use {
     SEMAPHORE,
     /** Hold one of 1 000 permits for 100 ms, as a web request does. */
     LARGE_SEMAPHORE,
+    /** Acquire and release 1 to 10 of 1 000 permits, as for memory. */
+    WEIGHTED_SEMAPHORE,
     READ_LOCK,
     WRITE_LOCK,
     /** Add 1 to a counter, and get the exact result. */
@@ -27,4 +31,8 @@ public enum Use {
     static final long REQUEST_MILLIS = 100;
     static final long BOUND = 1_000_000_000_000L;
     static final int RATE_PER_SECOND = 1_000_000_000;
+
+    static int anyWeight() {
+        return 1 + ThreadLocalRandom.current().nextInt(10);
+    }
 }

@@ -85,6 +85,19 @@ public interface Operation {
         };
     }
 
+    /** Makes calls of any kind on one counter, with up to so many in flight. */
+    static Operation mixedCounterCalls(int inFlight) {
+        return (library, name, thread) -> {
+            List<Supplier<CompletionStage<?>>> calls = library.asyncCounterCalls(name);
+            return new AsyncAction(inFlight, 1, () -> any(calls).get());
+        };
+    }
+
+    /** Starts so many calls of one rate limiter at once, and waits for all of them. */
+    static Operation limiterBatch(int size) {
+        return (library, name, thread) -> new AsyncBatch(size, library.asyncLimiter(name));
+    }
+
     /** Acquires and releases the same lock by many waiters without a thread. Whoever has held it queues again. */
     static Operation queue(int waiters) {
         return (library, name, thread) -> {
@@ -118,6 +131,17 @@ public interface Operation {
         @Override
         public int operations() {
             return 1_000;
+        }
+    }
+
+    /** Calls that all start at once. The action fails if one of them does. */
+    record AsyncBatch(int operations, Supplier<CompletionStage<?>> call) implements Action {
+
+        @Override
+        public void run() throws Exception {
+            List<CompletionStage<?>> started =
+                    Stream.generate(call).limit(operations).toList();
+            for (CompletionStage<?> each : started) each.toCompletableFuture().get();
         }
     }
 }

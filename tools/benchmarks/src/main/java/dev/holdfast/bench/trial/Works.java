@@ -8,6 +8,7 @@ import static dev.holdfast.bench.subject.Subject.*;
 import static dev.holdfast.bench.subject.Subject.SHEDLOCK_JEDIS;
 import static dev.holdfast.bench.subject.Use.*;
 import static dev.holdfast.bench.subject.Use.LARGE_SEMAPHORE;
+import static dev.holdfast.bench.subject.Use.WEIGHTED_SEMAPHORE;
 
 import dev.holdfast.bench.report.Expectation;
 import dev.holdfast.bench.report.Metric;
@@ -167,6 +168,24 @@ public final class Works {
                 serverCost("counter-get", "Reading a counter", Operation.use(COUNTER_READ)),
                 largeSemaphore(1),
                 largeSemaphore(10),
+                busyName(
+                                "weighted-permits",
+                                "1 to 10 of 1 000 permits, 32 threads",
+                                32,
+                                Operation.use(WEIGHTED_SEMAPHORE))
+                        .expect(beside(REDISSON).atLeast(0.9)),
+                busyName(
+                                "mixed-counter",
+                                "Mixed asynchronous calls of one counter, 1 000 in flight",
+                                1,
+                                Operation.mixedCounterCalls(1_000))
+                        .expect(beside(REDISSON).atLeast(4)),
+                busyName(
+                                "limiter-batch",
+                                "A batch of 50 000 asynchronous calls of one rate limiter",
+                                1,
+                                Operation.limiterBatch(50_000))
+                        .expect(beside(REDISSON).atLeast(0.9)),
                 Work.of("read", "Read lock, 16 threads")
                         .by(Load.of(16, Operation.use(READ_LOCK)), REDISSON, HOLDFAST, HOLDFAST_REDISSON)
                         .expect(beside(REDISSON).atLeast(5)),
@@ -268,6 +287,14 @@ public final class Works {
                 .delayed(delayMillis)
                 .expect(beside(REDISSON).atLeast(1))
                 .plan(RoundPlan::longer);
+    }
+
+    /** With added latency, because calls that go to the server one at a time cost little on localhost. */
+    private static Work busyName(String id, String title, int threads, Operation operation) {
+        return Work.of(id, title)
+                .by(Load.of(threads, operation), REDISSON, HOLDFAST)
+                .delayed(1)
+                .plan(usual -> usual.compilingLonger(3));
     }
 
     private static Work retained(int threads) {
