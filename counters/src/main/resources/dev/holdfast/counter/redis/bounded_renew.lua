@@ -22,4 +22,4 @@ end
 if standing == 'committed' or standing == 'back' then
   return conclude(standing)
 end
-return conclude('held', false, ARGV[2], standing, until_ms(ARGV[3]))
+return conclude('held', false, ARGV[2], standing, lease_end(ARGV[3]))
