@@ -57,6 +57,14 @@ class BufferedCounterTest {
     }
 
     @Test
+    void atTheExitAdditionsAreSentAtOnceAndThoseBehindAFlushTogether() {
+        assertThat(((WriteBehind) buffer).flushAtExit()).isDone();
+        for (int i = 0; i < 100; i++) buffer.increment();
+        answerAll();
+        assertThat(store.operations()).containsExactly(Add.of(1), Add.of(99));
+    }
+
+    @Test
     void nothingIsSentForNothing() {
         buffer.add(5);
         buffer.add(-5);

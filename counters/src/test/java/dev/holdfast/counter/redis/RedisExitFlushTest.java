@@ -18,8 +18,8 @@ class RedisExitFlushTest {
 
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
-    private static ChildJvm counting(String uri) throws IOException {
-        ChildJvm jvm = ChildJvm.start(null, ClientLibrary.options(), ExitingProgram.class, uri);
+    private static ChildJvm counting(String... arguments) throws IOException {
+        ChildJvm jvm = ChildJvm.start(null, ClientLibrary.options(), ExitingProgram.class, arguments);
         jvm.await("counted", MINUTE);
         return jvm;
     }
@@ -32,6 +32,16 @@ class RedisExitFlushTest {
             assertThat(jvm.waitFor(MINUTE.toMillis())).isTrue();
         }
         assertThat(server.command("GET", "holdfast:{c}:count")).isEqualTo("1000");
+    }
+
+    @Test
+    void whatAnotherHookCountsIsFlushedTooAlsoInNewBuffers() throws Exception {
+        RedisServer server = RedisServer.shared();
+        try (ChildJvm jvm = counting(server.uri(), "drain")) {
+            jvm.send("exit");
+            assertThat(jvm.waitFor(MINUTE.toMillis())).isTrue();
+        }
+        assertThat(server.command("GET", "holdfast:{c}:count")).isEqualTo("1030");
     }
 
     @Test
