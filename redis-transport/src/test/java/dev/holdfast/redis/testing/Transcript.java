@@ -147,9 +147,10 @@ public final class Transcript implements AutoCloseable {
                 .toList();
     }
 
-    /** A queue stores its clock in ms, a time window in buckets. */
+    /** A queue stores its clock in ms, a time window in buckets, and reservations with an offset. */
     private static String withoutClocks(String key, String content) {
         if (key.endsWith("asked")) return content.replaceAll("=\\d{1,9}\\b", "=CLOCK");
+        if (key.endsWith("reserved")) return content.replaceAll("(clock=\\d+)\\.\\d+", "$1.OFFSET");
         if (key.endsWith("window")) return content.replaceAll("\\b\\d{3}\\b", "BUCKET");
         return content;
     }
