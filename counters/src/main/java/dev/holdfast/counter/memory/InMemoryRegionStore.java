@@ -10,7 +10,14 @@ final class InMemoryRegionStore implements RegionStore {
 
     private final ExpiringMap<RegionRecord> records;
 
+    /** Times count from 1970, as in Redis: other regions compare their own with them. */
+    private final long originMicros;
+
+    private final long originNanos;
+
     InMemoryRegionStore(StoreTimer time) {
+        originMicros = time.wallMillis() * 1_000;
+        originNanos = time.nanos();
         records = new ExpiringMap<>(time, RegionRecord::new);
     }
 
@@ -79,7 +86,7 @@ final class InMemoryRegionStore implements RegionStore {
         return records.step(name, (record, now) -> {
             Row row = record.row;
             if (row != null && !record.ended && !row.region().equals(region)) return new OtherRegion(row.region());
-            long micros = TimeUnit.NANOSECONDS.toMicros(now);
+            long micros = originMicros + TimeUnit.NANOSECONDS.toMicros(now - originNanos);
             boolean done = step.run(record, micros);
             return new State(done, micros, record.row, record.known);
         });
