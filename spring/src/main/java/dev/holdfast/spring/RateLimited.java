@@ -22,7 +22,7 @@ import java.lang.annotation.Target;
  * <p>A deployment may change the limit. Permits in use then stay in use, up to the new burst: see {@link
  * dev.holdfast.counter.rate.RateLimiter}.
  *
- * <p>The limit comes before the locks and permits of the same method. The method may be a suspending function of Kotlin, if the
+ * <p>The limit comes before the locks, permits and cache of the same method, and each attempt of a retry takes a permit. The method may be a suspending function of Kotlin, if the
  * application has {@code kotlinx-coroutines-reactor} and {@code kotlin-reflect}.
  */
 @Documented
