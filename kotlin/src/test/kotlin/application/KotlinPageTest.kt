@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout
 import org.junit.jupiter.api.assertThrows
 import org.springframework.aop.framework.ProxyFactory
 
-/** The recipes of docs/features/kotlin.md, which stand at the end of this file, under their faults. */
+/** The Kotlin recipes of docs/features/async.md, which stand at the end of this file, under their faults. */
 @Timeout(60)
 class KotlinPageTest {
     private val holdfast = Holdfast.inMemory()
@@ -57,7 +57,7 @@ class KotlinPageTest {
     @Test
     fun `the page shows these recipes`() {
         fun code(text: String) = text.replace(Regex("import .*|//.*|\\s"), "")
-        val pitfalls = File("../docs/features/kotlin.md").readText().substringAfter("## Pitfalls")
+        val pitfalls = File("../docs/features/async.md").readText().substringAfter("### Wrap writes")
         val recipes = pitfalls.split("```kotlin").drop(1).map { code(it.substringBefore("```")) }
         assertThat(recipes).hasSize(3)
         assertThat(code(File("src/test/kotlin/application/KotlinPageTest.kt").readText())).contains(recipes)

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The latch for each round of docs/features/latches-and-barriers.md keeps workers in step when one of them has to retry. */
+/** The latch for each round of docs/features/coordination.md keeps workers in step when one of them has to retry. */
 @Timeout(120)
 @Tag("long")
 class RoundsRecipeTest {
@@ -59,7 +59,7 @@ class RoundsRecipeTest {
 
     @Test
     void thePageShowsThisCode() throws IOException {
-        String page = Files.readString(Path.of("../docs/features/latches-and-barriers.md"));
+        String page = Files.readString(Path.of("../docs/features/coordination.md"));
         int start = page.indexOf("for (int round");
         String source = Files.readString(Path.of("src/test/java/dev/holdfast/RoundsRecipeTest.java"));
         assertThat(code(source)).contains(code(page.substring(start, page.indexOf("```", start))));

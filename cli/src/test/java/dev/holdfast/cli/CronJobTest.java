@@ -24,7 +24,7 @@ class CronJobTest {
 
     private static String field(String name) throws IOException {
         Matcher field = Pattern.compile("(?m)^ +" + name + ": (.*)$")
-                .matcher(Files.readString(Path.of("../docs/integrations/job-schedulers.md")));
+                .matcher(Files.readString(Path.of("../docs/features/scheduled-jobs.md")));
         assertThat(field.find()).as(name).isTrue();
         return field.group(1);
     }

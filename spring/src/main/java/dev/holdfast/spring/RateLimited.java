@@ -22,8 +22,26 @@ import java.lang.annotation.Target;
  * <p>A deployment may change the limit. Permits in use then stay in use, up to the new burst: see {@link
  * dev.holdfast.counter.rate.RateLimiter}.
  *
- * <p>The limit comes before the locks, permits and cache of the same method, and each attempt of a retry takes a permit. The method may be a suspending function of Kotlin, if the
- * application has {@code kotlinx-coroutines-reactor} and {@code kotlin-reflect}.
+ * <p>The limit comes before the locks, permits and cache of the same method. Each attempt of a retry takes a permit, so a retry can end
+ * with {@link RateLimitedException}. To count calls instead, retry in another bean that this method calls. Only Resilience4j's retries of
+ * a {@code Mono} or {@code Flux} take no permit, so put that {@code @Retry} on the caller.
+ *
+ * <p><b>The web response.</b> A streamed response that has already begun is aborted instead of getting the status 429 or 503. A catch-all
+ * exception handler sees a {@link RateLimitedException} only in these cases:
+ *
+ * <ul>
+ *   <li>The handler is the controller's own, and the exception is wrapped, as by {@code join()}.
+ *   <li>In WebFlux, the controller was registered after startup.
+ *   <li>In WebFlux, a warning at startup says that a catch-all handler may intercept the 429.
+ * </ul>
+ *
+ * <p><b>Kotlin.</b> The method may be a {@code suspend} function, if the application has {@code kotlinx-coroutines-reactor} and
+ * {@code kotlin-reflect}. In WebFlux, the admission never blocks.
+ *
+ * <p>In Spring MVC, a {@code suspend} handler is admitted on the request's thread, so it starts with the request's user and MDC. The same
+ * holds for another {@code suspend} function without {@link #waitFor()} that is called on that thread. The admission blocks the thread, and
+ * {@code withTimeout} does not end it. So each request that waits occupies one of the server's threads. Parallel calls on that thread are
+ * admitted one after another. While Redis hangs, a {@code withTimeout} of 1 s around them can take 10 s, even with {@link #failOpen()}.
  */
 @Documented
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
@@ -32,7 +50,8 @@ public @interface RateLimited {
 
     /**
      * {@return the name of the bucket} Expressions as for {@link Locked#value()}; their values may be any text. Methods with the same
-     * name share the bucket and need the same limit, or the looser limit refills the stricter one.
+     * name share the bucket and need the same limit, or the looser limit refills the stricter one. Startup warns if different limits
+     * have identical name templates.
      */
     String value();
 

@@ -31,7 +31,8 @@ class TestingPageTest {
     void itsExamplesDoWhatItSays() throws Exception {
         String page = PrintedCode.page(PAGE);
         String[] types = {"Report", "ReportTest", "Shelf", "ShelfTest", "Account", "AccountTest"};
-        assertThat(page.lines().filter("```java"::equals)).hasSameSizeAs(types);
+        // The starter's SetupRecipesTest runs the one other block, which needs Spring.
+        assertThat(page.lines().filter("```java"::equals)).hasSize(types.length + 1);
 
         TestExecutionSummary summary = run(page, types);
 

@@ -11,6 +11,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Permits that were taken from a {@link RateLimiter}, for a call that may turn out not to be needed. Give them back at
  * most once, and only if the call was not made.
+ *
+ * <p>Returned permits are reused first, but {@link Decision#remaining()} and {@link RateLimiter#availablePermits()} may not count them.
+ *
+ * <p>Redis records returned permits in a list of up to 1 000 entries, and merges permits that were taken consecutively into one entry.
+ * When the list is full, further returned permits count as used. Each {@link RateLimiter#take} and {@link #giveBack()} rewrites that
+ * list, which takes milliseconds when the list is full. So take a permit only when you are about to use it.
  */
 public final class TakenPermits {
 

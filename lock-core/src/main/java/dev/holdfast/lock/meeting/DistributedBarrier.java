@@ -17,6 +17,7 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>The last arrival lets all participants through in one atomic step. Every participant that had arrived, and whose
  * lease had not ended, gets the same generation, even if its answer is late or its wait ends at that moment.
+ * With 100 000 participants, that step stalls Redis for seconds. So keep barriers small on a server that also has locks.
  *
  * <p>Waiters are woken by a message, and poll about once a second in case a message was lost. They occupy no thread of
  * the library.
