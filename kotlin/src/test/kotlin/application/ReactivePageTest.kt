@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Timeout
 import org.junit.jupiter.api.assertThrows
 import reactor.core.publisher.Mono
 
-/** The Kotlin advice of docs/edge-cases/spring.md tells a replay from a failure. */
+/** The Kotlin advice of docs/spring/idempotent.md tells a replay from a failure. */
 @Timeout(60)
 class ReactivePageTest {
 
@@ -29,7 +29,7 @@ class ReactivePageTest {
     fun `the page shows this code`() {
         fun code(text: String) = text.replace(Regex("(?m)//.*|^import .*|\\s"), "")
         val source = code(File("src/test/kotlin/application/ReactivePageTest.kt").readText())
-        val blocks = Regex("(?ms)^```kotlin\n(.*?)^```").findAll(File("../docs/edge-cases/spring.md").readText())
+        val blocks = Regex("(?ms)^```kotlin\n(.*?)^```").findAll(File("../docs/spring/idempotent.md").readText())
 
         assertThat(blocks.map { code(it.groupValues[1]) }.toList()).hasSize(1).allMatch { it in source }
     }

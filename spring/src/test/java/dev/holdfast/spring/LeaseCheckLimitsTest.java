@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Which blocking transactions commit after a loss, as docs/edge-cases/spring.md states it. */
+/** Which blocking transactions commit after a loss, as docs/spring/locked.md and {@link Locked#ignoreLoss} state it. */
 @Timeout(60)
 class LeaseCheckLimitsTest {
 

@@ -1,11 +1,13 @@
 package dev.holdfast.spring;
 
 import dev.holdfast.rig.ManualCompiler;
+import dev.holdfast.rig.ManualCompiler.Source;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** The classes that a page of the manual prints, compiled as an application would compile them. */
 final class PrintedPage extends URLClassLoader {
@@ -16,7 +18,16 @@ final class PrintedPage extends URLClassLoader {
 
     /** Compiles each block of the page that declares a class. The page's path is relative to {@code docs}. */
     static PrintedPage compile(String page, Path directory) throws IOException {
-        ManualCompiler.compile(directory, ManualCompiler.classesOf(Files.readString(Path.of("../docs", page))));
+        return compile(classesOf(page), directory);
+    }
+
+    /** Compiles blocks that can come from several pages. */
+    static PrintedPage compile(List<Source> sources, Path directory) throws IOException {
+        ManualCompiler.compile(directory, sources);
         return new PrintedPage(directory);
+    }
+
+    static List<Source> classesOf(String page) throws IOException {
+        return ManualCompiler.classesOf(Files.readString(Path.of("../docs", page)));
     }
 }

@@ -6,6 +6,8 @@ import dev.holdfast.Holdfast;
  * Changes the settings of the auto-configured client before it is created: declare a bean of this type. Beans of the
  * types {@link dev.holdfast.lock.LockListener}, {@link dev.holdfast.counter.CounterListener} and {@link
  * dev.holdfast.lock.LockTracer} are used without one.
+ *
+ * <p>If a customizer adds {@code LockMeters} or {@code CounterMeters}, they replace the starter's meters on the same registry.
  */
 @FunctionalInterface
 public interface HoldfastCustomizer {
