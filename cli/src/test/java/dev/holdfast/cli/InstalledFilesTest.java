@@ -88,6 +88,12 @@ class InstalledFilesTest {
     }
 
     @Test
+    void theManualPageHasTheDetailsThatTheHelpLeavesOut() {
+        assertThat(Output.of("manual").text())
+                .contains("\n.SH FINDINGS OF DOCTOR\n", "\n.SH BACKGROUND PROCESSES\n", "\n.SH SIGNALS AND FAILURES\n");
+    }
+
+    @Test
     void allCommandsOfTheRehearsalSucceed() throws IOException {
         assertThat(Rehearsal.run()).isZero();
     }

@@ -47,6 +47,9 @@ import org.jspecify.annotations.Nullable;
  * Most calls to the healthy shards then fail too: about 80 % with one of three shards down. Without a breaker, only the
  * names of the dead shard fail.
  *
+ * <p><b>A large semaphore can open the breaker</b> during a short stall of Redis, because a JVM requests its permits in
+ * parallel, and the breaker counts each request.
+ *
  * <p><b>What is held is kept.</b> {@linkplain Script#isUpkeep() Upkeep} passes an open breaker: renewals, releases,
  * undoing acquisitions that were not reported to a caller, and the results of work for which a claim is held.
  * Otherwise every lease would be lost if the breaker stayed open for longer than the lease lasts. Upkeep counts like

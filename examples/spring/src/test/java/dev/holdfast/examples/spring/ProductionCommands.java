@@ -43,7 +43,7 @@ final class ProductionCommands {
     static String run(Path folder, Map<String, String> variables, String subcommand)
             throws IOException, InterruptedException {
         String page = Files.readString(Path.of("../../docs/operate/production.md"));
-        int start = page.indexOf("```sh\n", page.indexOf("## Check it"));
+        int start = page.indexOf("```sh\n", page.indexOf("### Check it"));
         String script = page.substring(start, page.indexOf("\n```", start))
                 .lines()
                 .filter(line -> line.startsWith("export ") || line.startsWith("holdfast " + subcommand))

@@ -23,11 +23,18 @@ class ProductionPageTest {
                 "production/sentinel.conf",
                 "src/main/resources/application-production.properties"
             })
-    void thePageShowsTheWholeFile(String file) throws IOException {
+    void thePageLinksTheFileThatIsTested(String file) throws IOException {
         assertThat(Files.readString(Path.of("../../docs/operate/production.md")))
-                .containsAnyOf(
-                        "```\n" + Files.readString(Path.of(file)) + "```",
-                        "```properties\n" + Files.readString(Path.of(file)) + "```");
+                .contains("](../../examples/spring/" + file + ")");
+    }
+
+    @Test
+    void theProfileHasTheSettingsThatThePageNames() throws IOException {
+        assertThat(Files.readAllLines(Path.of("src/main/resources/application-production.properties")))
+                .contains("holdfast.namespace=production", "holdfast.grace-period=10s", "holdfast.lease=45s");
+        assertThat(Files.readString(Path.of("../../docs/operate/production.md")))
+                .containsIgnoringWhitespaces(
+                        "the namespace `production`, a grace period of 10 s, and a lease duration of 45 s");
     }
 
     @Test

@@ -212,7 +212,7 @@ class ProductionTest {
                 .connect();
     }
 
-    /** Follows the steps of {@code docs/security.md} for one user. */
+    /** Follows the steps of {@code docs/operate/security.md} for one user. */
     private void rotate(String user) throws IOException {
         String variable = user.toUpperCase(Locale.ROOT) + "_PASSWORD";
         List<ProductionServer> nodes = nodesWith(user);
@@ -233,7 +233,7 @@ class ProductionTest {
         }
     }
 
-    /** Follows the steps of {@code docs/security.md}. */
+    /** Follows the steps of {@code docs/operate/security.md}. */
     private void renewCertificates(Authority issuer) throws IOException {
         Path certificate = folder.resolve("server.pem");
         for (String step : steps("### Renewing the certificates of servers and Sentinels")) {
@@ -254,7 +254,7 @@ class ProductionTest {
 
     /** The first numbered list after this text, with each step on one line. */
     private static List<String> steps(String after) throws IOException {
-        String page = Files.readString(Path.of("../../docs/security.md"));
+        String page = Files.readString(Path.of("../../docs/operate/security.md"));
         assertThat(page).contains(after);
         int start = page.indexOf("\n1. ", page.indexOf(after));
         return Stream.of(page.substring(start, page.indexOf("\n\n", start)).split("\n\\d\\. ", -1))

@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The permissions that {@code docs/security.md} documents: one line for all clients, and one for each feature, as
+ * The permissions that {@code docs/operate/security.md} documents: one line for all clients, and one for each feature, as
  * {@code ACL SETUSER app RULES} below a line {@code # FEATURE}. Tests use them, which proves the page right.
  */
 public final class SecurityPage {
@@ -38,7 +38,8 @@ public final class SecurityPage {
     /** The ACL rules of a feature. */
     public static List<String> rights(String feature) {
         List<String> rights = RIGHTS.get(feature);
-        if (rights == null) throw new IllegalArgumentException("docs/security.md has no line for " + feature);
+        if (rights == null)
+            throw new IllegalArgumentException("docs/operate/security.md has no line for " + feature);
         return rights;
     }
 
@@ -95,12 +96,13 @@ public final class SecurityPage {
 
     private static List<String> lines() {
         Path folder = Path.of("").toAbsolutePath();
-        while (!Files.exists(folder.resolve("docs/security.md"))) {
+        while (!Files.exists(folder.resolve("docs/operate/security.md"))) {
             folder = folder.getParent();
-            if (folder == null) throw new IllegalStateException("docs/security.md is in no folder above this one");
+            if (folder == null)
+                throw new IllegalStateException("docs/operate/security.md is in no folder above this one");
         }
         try {
-            return Files.readAllLines(folder.resolve("docs/security.md"));
+            return Files.readAllLines(folder.resolve("docs/operate/security.md"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
