@@ -15,6 +15,7 @@ import io.lettuce.core.RedisConnectionException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +48,8 @@ import picocli.CommandLine.Spec;
             "The libraries take turns on one Redis, in several rounds. Ratios are computed per round, and carry over to other "
                     + "machines better than absolute figures. Keep the machine otherwise idle.",
             "",
-            "Without options, it measures everything on docs/performance.md in about 31 minutes, and rewrites that page. "
+            "Without options, it measures what the manual shows in about 31 minutes, and rewrites the marked parts of "
+                    + "docs/reference/performance.md and docs/contributing/measurements.md. "
                     + "The full report is saved under target/bench after every step.",
             "",
             "The fleet benchmarks start their own servers, and need a limit of 15 000 open files (ulimit -Hn).",
@@ -71,7 +73,8 @@ import picocli.CommandLine.Spec;
         })
 public final class Bench implements Callable<Integer> {
 
-    private static final Path PAGE = Path.of("docs", "performance.md");
+    private static final Path DOCS = Path.of("docs");
+    private static final Path PAGE = DOCS.resolve(Pages.PERFORMANCE);
     private static final Path REPORTS = Path.of("target", "bench");
 
     @Option(
@@ -79,7 +82,7 @@ public final class Bench implements Callable<Integer> {
             description = "about 10 minutes: short rounds, no added latency, fleets of up to 100 clients")
     boolean quick;
 
-    @Option(names = "--all", description = "run every benchmark, not only those on the page; takes hours")
+    @Option(names = "--all", description = "run every benchmark, not only those in the manual; takes hours")
     boolean all;
 
     @Option(
@@ -138,7 +141,7 @@ public final class Bench implements Callable<Integer> {
     @Option(
             names = "--render",
             paramLabel = "FILE",
-            description = "measure nothing; rewrite the page and the report from the figures.json of an earlier run")
+            description = "measure nothing; rewrite the manual and the report from an earlier run's figures.json")
     @Nullable
     Path stored;
 
@@ -236,9 +239,9 @@ public final class Bench implements Callable<Integer> {
         return !all && only.isEmpty();
     }
 
-    /** The manual gets only the overview; the details stay out of version control. */
+    /** The manual gets only the overview, and only in the root of a clone; the details stay out of version control. */
     private boolean updatesManual() {
-        if (page == null) return !quick && isOverview();
+        if (page == null) return !quick && isOverview() && Files.exists(PAGE);
         return page.toAbsolutePath().normalize().equals(PAGE.toAbsolutePath());
     }
 
@@ -257,9 +260,9 @@ public final class Bench implements Callable<Integer> {
 
     private void write(Figures figures) throws IOException {
         save(figures);
-        if (updatesManual()) Pages.writeOverview(figures, PAGE);
+        if (updatesManual()) Pages.writeManual(figures, DOCS);
         PrintWriter out = spec.commandLine().getOut();
-        out.println("Wrote " + report() + (updatesManual() ? " and " + PAGE : ""));
+        out.println("Wrote " + report() + (updatesManual() ? " and the manual's figures" : ""));
         out.flush();
     }
 

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** A table of {@code docs/reference/safety.md}: the harm that a run saw. */
+/** A table of {@code docs/contributing/measurements.md}: the harm that a run saw. */
 final class EventTable {
 
     private EventTable() {}

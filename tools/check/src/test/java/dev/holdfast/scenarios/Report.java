@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Writes {@code rows.txt}, with a line per scenario, and {@code events.md}, a table of {@code docs/reference/safety.md}. */
+/** Writes {@code rows.txt}, with a line per scenario, and {@code events.md}, a table of {@code docs/contributing/measurements.md}. */
 enum Report {
     LOOPBACK("scenarios", "event"),
     NETWORK("network", "on real TCP");

@@ -89,7 +89,7 @@ final class ScenariosTest {
                         .map(each -> new Result(
                                 each, Tolerance.of(each).stream().collect(toMap(harm -> harm, harm -> "")), Map.of()))
                         .toList());
-        List<String> manual = Files.readAllLines(Path.of("../../docs/reference/safety.md")).stream()
+        List<String> manual = Files.readAllLines(Path.of("../../docs/contributing/measurements.md")).stream()
                 .dropWhile(line -> !line.equals(worst.get(0)))
                 .takeWhile(line -> !line.isEmpty())
                 .toList();

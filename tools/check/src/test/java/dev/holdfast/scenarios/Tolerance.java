@@ -17,7 +17,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** The harm that Holdfast may suffer in a scenario. A test ensures that {@code docs/reference/safety.md} shows no other harm. */
+/** The harm that Holdfast may suffer in a scenario. A test ensures that {@code docs/contributing/measurements.md} shows no other harm. */
 final class Tolerance {
 
     private Tolerance() {}

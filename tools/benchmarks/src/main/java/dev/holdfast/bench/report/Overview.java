@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The manual's page: the results by which one chooses a library. A run without options measures only these. */
+/** The manual's tables: the results by which one chooses a library. A run without options measures only these. */
 public final class Overview {
 
     /**
@@ -89,6 +89,19 @@ public final class Overview {
             new Row("uncontended-16+", "Lock and unlock, 16 threads, separate locks"),
             new Row("jvms-1-0ms+", "One lock, 3 JVMs of 1 thread, 0 ms holds"));
 
+    /** The works of {@link #RATES} that the performance page shows. */
+    private static final List<String> MAIN_WORKS = List.of(
+            "uncontended-1",
+            "uncontended-16",
+            "one-lock-16",
+            "jvms-1-0ms",
+            "jvms-1-1ms",
+            "jvms-4-1ms",
+            "free-permit",
+            "semaphore",
+            "increment-1",
+            "increment-64");
+
     private static final List<Row> COSTS = List.of(
             new Row("jvms-1-0ms+", "Median gap when the lock moves to another JVM", Metric.HANDOVER),
             new Row("jvms-1-1ms", "Longest wait, 3 JVMs of 1 thread, 1 ms holds", Metric.LONGEST_WAIT),
@@ -149,12 +162,31 @@ public final class Overview {
                 .anyMatch(library -> library.title().equals(contender));
     }
 
+    /** The main rows, for the performance page. */
+    String summary() {
+        List<Row> rows = RATES.stream()
+                .filter(row -> row.holdfast() == HOLDFAST && MAIN_WORKS.contains(row.work()))
+                .toList();
+        String setup = item("Setup: " + facts("processors", "server", "Java"));
+        return release() + "\n" + setup + item("Versions: " + facts("versions")) + "\n" + table(rows);
+    }
+
+    /** The whole overview, as a section of another page. */
+    String section() {
+        return release() + text().replace("# Performance\n", "").replace("\n## ", "\n### ");
+    }
+
+    /** The manual can be newer than its figures. */
+    private String release() {
+        return "**These figures were measured with " + facts("versions").replaceFirst(",.*", "") + ".**\n";
+    }
+
     String text() {
         StringBuilder text = new StringBuilder("# Performance\n\n");
         text.append(
                 wrap(
                         "One run of `" + figures.facts().getOrDefault("command", "./demo bench")
-                                + "` generates this page, and a detailed report under `target/bench`. The libraries take turns on one server,"
+                                + "` generates these tables, and a detailed report under `target/bench`. The libraries take turns on one server,"
                                 + " and each figure is the median of the rounds. Compare ratios: absolute figures depend on the machine."));
         text.append('\n')
                 .append(item("Setup: " + facts("processors", "server", "Java", "rounds")))
@@ -194,7 +226,7 @@ public final class Overview {
             text.append("""
 
                     Each line names the peer that is furthest ahead. Differences below 5 % (p99: 25 %) are not listed.
-                    [What the guarantees cost](contributing/internals.md#what-the-guarantees-cost) explains the main ones.
+                    [What the guarantees cost](internals.md#what-the-guarantees-cost) explains the main ones.
                     """);
         }
         return text.toString();

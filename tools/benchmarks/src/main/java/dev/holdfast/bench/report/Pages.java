@@ -14,6 +14,15 @@ import java.util.Map;
  */
 public final class Pages {
 
+    /** The manual's page with the main results, relative to {@code docs}. */
+    public static final String PERFORMANCE = "reference/performance.md";
+
+    /** The page with the whole overview. The plots and the figures are in a directory of the same name. */
+    static final String MEASUREMENTS = "contributing/measurements.md";
+
+    static final String BEGIN = "<!-- ./demo bench: begin -->\n";
+    static final String END = "<!-- ./demo bench: end -->\n";
+
     private final Path page;
     private final String directory;
     private final Map<String, String> files = new HashMap<>();
@@ -32,18 +41,31 @@ public final class Pages {
         Pages pages = new Pages(page);
         String details = new DetailsPage(figures, pages).text(page.getFileName().toString());
         pages.files.put(pages.directory + "-details.md", details);
-        pages.writeWithOverview(figures);
+        pages.writeWith(figures, new Overview(figures, pages).text());
     }
 
-    /** Writes only what belongs in the manual: the overview, its plots and the figures. */
-    public static void writeOverview(Figures figures, Path page) throws IOException {
-        new Pages(page).writeWithOverview(figures);
+    /** Rewrites the marked parts of the manual's two pages, and writes the overview's plots and the figures. */
+    public static void writeManual(Figures figures, Path docs) throws IOException {
+        Pages pages = new Pages(docs.resolve(MEASUREMENTS));
+        Path performance = docs.resolve(PERFORMANCE);
+        String summary = withPart(performance, new Overview(figures, pages).summary());
+        pages.writeWith(figures, withPart(pages.page, new Overview(figures, pages).section()));
+        Files.writeString(performance, summary);
     }
 
-    private void writeWithOverview(Figures figures) throws IOException {
+    /** The text of the page, with this part between its marks. */
+    private static String withPart(Path page, String part) throws IOException {
+        String text = Files.readString(page).replace("\r\n", "\n");
+        int begin = text.indexOf(BEGIN);
+        int end = text.indexOf(END);
+        if (begin < 0 || end < begin) throw new IOException(page + " lacks the marks of ./demo bench");
+        return text.substring(0, begin) + BEGIN + "\n" + part + "\n" + text.substring(end);
+    }
+
+    private void writeWith(Figures figures, String text) throws IOException {
         Files.createDirectories(page.resolveSibling(directory));
         figures.write(page.resolveSibling(directory).resolve("figures.json"));
-        files.put(page.getFileName().toString(), new Overview(figures, this).text());
+        files.put(page.getFileName().toString(), text);
         for (Map.Entry<String, String> each : files.entrySet()) {
             Files.writeString(page.resolveSibling(each.getKey()), each.getValue());
         }

@@ -20,30 +20,47 @@ import org.junit.jupiter.api.io.TempDir;
 final class PagesTest {
 
     private static final Path DOCS = Path.of("../../docs").toAbsolutePath().normalize();
+    private static final List<String> PAGES = List.of(Pages.PERFORMANCE, Pages.MEASUREMENTS);
+    private static final String PLOTS = "contributing/measurements";
 
     @TempDir
     Path directory;
 
-    /** After a change of the pages: {@code ./demo bench --render docs/performance/figures.json}. */
+    /** After a change of the pages: {@code ./demo bench --render docs/contributing/measurements/figures.json}. */
     @Test
     void pagesOfTheManualAreWhatTheirStoredFiguresGive() throws IOException {
-        Pages.writeOverview(
-                Figures.read(DOCS.resolve("performance/figures.json")), directory.resolve("performance.md"));
+        for (String page : PAGES) {
+            String text = Files.readString(DOCS.resolve(page));
+            String before = text.substring(0, text.indexOf(Pages.BEGIN));
+            create(page, before + Pages.BEGIN + "outdated\n" + text.substring(text.indexOf(Pages.END)));
+        }
+        Pages.writeManual(Figures.read(DOCS.resolve(PLOTS).resolve("figures.json")), directory);
         try (Stream<Path> written = Files.walk(directory)) {
             assertThat(written.filter(Files::isRegularFile).toList())
-                    .contains(directory.resolve("performance.md"))
-                    .as("the page, the figures and up to four plots")
-                    .hasSizeBetween(2, 6)
+                    .as("the pages, the figures and up to four plots")
+                    .hasSizeBetween(3, 7)
                     .allSatisfy(file ->
                             assertThat(DOCS.resolve(directory.relativize(file))).hasSameTextualContentAs(file));
         }
-        try (Stream<Path> plots = Files.list(DOCS.resolve("performance"))) {
-            assertThat(plots)
+        try (Stream<Path> plots = Files.list(DOCS.resolve(PLOTS))) {
+            assertThat(plots.map(DOCS::relativize).map(directory::resolve).toList())
                     .as("left over from an earlier run")
-                    .allSatisfy(
-                            plot -> assertThat(directory.resolve("performance").resolve(plot.getFileName()))
-                                    .exists());
+                    .allMatch(Files::exists);
         }
+    }
+
+    @Test
+    void aPageWithoutMarksIsNotOverwritten() throws IOException {
+        for (String page : PAGES) create(page, "by hand\n");
+        assertThatThrownBy(() -> Pages.writeManual(new Figures(), directory))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("lacks the marks");
+        for (String page : PAGES) assertThat(directory.resolve(page)).hasContent("by hand");
+    }
+
+    private void create(String page, String text) throws IOException {
+        Files.createDirectories(directory.resolve(page).getParent());
+        Files.writeString(directory.resolve(page), text);
     }
 
     @Test
@@ -85,15 +102,13 @@ final class PagesTest {
             points.put(clients, Map.of("Holdfast", fleet(clients / 5.0, 2), "Redisson", fleet(clients / 10.0, 3)));
         }
         figures.curves().add(new CurveFigures("fleet-single-waiting", "Waiting", "clients", points));
-        Path page = directory.resolve("page.md");
-        Pages.writeOverview(figures, page);
-        assertThat(Files.readString(page))
+        assertThat(overview(figures))
                 .contains("- Lock and unlock, 1 thread, +1 ms RTT: p99 50 % above ShedLock\n")
                 .contains("| One server, waiting | 2 / 200 | 1 / 100 | - (-) | - (-) | 2 (3) |")
                 .contains("- Fleets, where Redisson costs less: One server, waiting (commands)\n");
-        assertThat(directory.resolve("page/fleet-single-waiting-command-rate.svg"))
+        assertThat(directory.resolve(PLOTS + "/fleet-single-waiting-command-rate.svg"))
                 .exists();
-        assertThat(directory.resolve("page-details.md")).doesNotExist();
+        assertThat(directory.resolve(PLOTS + "-details.md")).doesNotExist();
     }
 
     @Test
@@ -160,9 +175,9 @@ final class PagesTest {
     }
 
     private String overview(Figures figures) throws IOException {
-        Path page = directory.resolve("page.md");
-        Pages.writeOverview(figures, page);
-        return Files.readString(page);
+        for (String page : PAGES) create(page, Pages.BEGIN + Pages.END);
+        Pages.writeManual(figures, directory);
+        return Files.readString(directory.resolve(Pages.MEASUREMENTS));
     }
 
     private static Sample fleet(double commands, double connections) {

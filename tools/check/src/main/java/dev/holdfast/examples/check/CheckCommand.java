@@ -45,7 +45,7 @@ import picocli.CommandLine.Option;
             "Several JVMs acquire locks, write to a resource that checks fencing tokens, and increment "
                     + "counters, while clients and servers are killed, paused and partitioned, and clocks jump. "
                     + "Each JVM records a history. An independent checker then compares the histories with "
-                    + "docs/guarantees.md.",
+                    + "docs/reference/guarantees.md.",
             "",
             "A mild phase comes first: default options, and only pauses and partitions of 50 ms to 5 s, "
                     + "slow links and "

@@ -57,7 +57,7 @@ public enum Check {
         return title;
     }
 
-    /** The section of docs/guarantees.md that promises it. */
+    /** The section of docs/reference/guarantees.md that promises it. */
     public String guarantee() {
         return guarantee;
     }

@@ -37,7 +37,7 @@ record Evidence(
     }
 
     /**
-     * Why two clients may hold one lock from this moment on, by docs/guarantees.md: for one lease at most after the server
+     * Why two clients may hold one lock from this moment on, by docs/reference/guarantees.md: for one lease at most after the server
      * has forgotten a lock or its clock has jumped forward.
      */
     Optional<String> exceptionAt(long moment) {

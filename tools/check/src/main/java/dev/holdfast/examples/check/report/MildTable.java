@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /** The result of the mild phase, for the terminal and for the page. */
 record MildTable(Comparison mild) {
 
-    /** The section of docs/guarantees.md that this phase checks. */
+    /** The section of docs/reference/guarantees.md that this phase checks. */
     static final String GUARANTEE = "Never worse than a plain lock";
 
     private static final String TITLE = "Mild faults, default options";

@@ -25,12 +25,10 @@ import java.util.stream.Stream;
 /** The page that people pass on: one file without scripts, which needs nothing else. */
 public final class Page {
 
-    /** Sections of docs/guarantees.md of which no run of this command says anything. */
+    /** Sections of docs/reference/guarantees.md of which no run of this command says anything. */
     static final List<String> SILENT = List.of(
             "No abandoned acquisitions",
-            "Retained locks",
-            "Plain locks",
-            "Reentrancy, if you know Redisson's RLock",
+            "Retained and plain locks",
             "Semaphores",
             "Read/write locks",
             "Several locks at once",

@@ -51,7 +51,7 @@ final class PageTest {
     /** Every guarantee is either checked or named as one of which nothing is said. */
     @Test
     void saysWhichGuaranteesItIsAbout() throws IOException {
-        Path page = Path.of("../../docs/guarantees.md");
+        Path page = Path.of("../../docs/reference/guarantees.md");
         String features = Files.readString(page).split("\n## Locks\n", 2)[1];
         List<String> promised = features.lines()
                 .filter(line -> line.startsWith("##"))
