@@ -17,7 +17,7 @@ class CheckoutsPageTest {
     void thePageShowsExactlyTheTestedClasses() throws IOException {
         String page = Files.readString(Path.of("../docs/features/checkouts.md"));
         assertThat(JAVA.matcher(page).results().map(block -> withoutWhitespace(block.group(1))))
-                .containsExactly(source("Checkout"), source("ExclusiveJobs"), source("Slots"));
+                .containsExactly(source("Checkout"), source("Slots"));
     }
 
     private static String source(String name) throws IOException {

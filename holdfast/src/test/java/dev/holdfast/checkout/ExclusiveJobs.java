@@ -5,6 +5,19 @@ import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import java.time.Duration;
 
+/**
+ * A recipe of docs/features/checkouts.md: a request starts a job, and further requests are refused until a worker has finished it.
+ *
+ * <ul>
+ *   <li>If the message arrives twice, the second delivery waits for the lock, finds the job done, and runs nothing.
+ *   <li>If the checkout has expired or was lost, the worker takes it again, and runs the job.
+ *   <li>If another job has taken the checkout meanwhile, the worker throws. A redelivery runs the job after the newer one.
+ *   <li>If the work throws or the worker is killed, the job keeps its checkout, and the redelivery runs it again. After a kill, the
+ *       redelivery first waits for the lock's lease to expire.
+ *   <li>If {@code enqueue} throws, the checkout stays, because the message may have been sent. Without a message or a repeated
+ *       request, it expires after its TTL.
+ * </ul>
+ */
 final class ExclusiveJobs {
     interface Jobs { // your queue and your database
         void enqueue(String name, String jobId);

@@ -78,6 +78,8 @@ public final class IdempotencyOptions {
      * any JVM does the work, at the same time as the first one if that is still at it. Protects the others from work that hangs. By
      * default there is no limit; work that has taken 5 minutes is logged.
      *
+     * <p>Work that always takes longer than this maximum plus the lease runs again for each caller, even within one JVM.
+     *
      * @param longest longer than zero, at most 365 days; well above what the work ever takes
      * @return a copy with this setting
      */

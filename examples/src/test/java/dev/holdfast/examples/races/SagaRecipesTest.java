@@ -7,6 +7,7 @@ import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.redis.RedisTransport;
 import dev.holdfast.rig.LocalRedis;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The sagas of {@code docs/features/sagas.md} as printed, under faults, against the service that the edge cases print. */
+/** The sagas of {@code docs/features/sagas.md} as printed, under faults, with the classes in {@code examples/recipes}. */
 @Tag("long")
 @Timeout(120)
 final class SagaRecipesTest {
@@ -110,8 +111,9 @@ final class SagaRecipesTest {
                 classes,
                 holdfast,
                 redis,
-                String.join("", Recipes.blocks("features/sagas.md")).replace(RESERVED_FOR, reservedFor)
-                        + Recipes.block("class BankService", "edge-cases/events.md")
+                Recipes.block("class Checkout", "features/sagas.md")
+                        + Files.readString(Path.of("recipes/Sale.java")).replace(RESERVED_FOR, reservedFor)
+                        + Files.readString(Path.of("recipes/BankService.java"))
                         + SERVICES
                         + "try (database) {" + use + "}");
     }
