@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the recipe "Releasing by hand" of docs/edge-cases/locks.md as printed. */
+/** Runs the recipe "Releasing by hand" of docs/features/async.md as printed. */
 @Timeout(120)
 @Tag("long")
 class MultiLockRecipeTest {
@@ -60,8 +60,11 @@ class MultiLockRecipeTest {
 
     @BeforeAll
     static void compile(@TempDir Path classes) throws IOException {
-        String page = Files.readString(Path.of("../docs/edge-cases/locks.md"));
-        recipe = ManualCompiler.load(classes, ManualCompiler.classesOf(page));
+        String page = Files.readString(Path.of("../docs/features/async.md"));
+        List<ManualCompiler.Source> sources = ManualCompiler.classesOf(page).stream()
+                .filter(source -> source.name().equals("MultiLocks"))
+                .toList();
+        recipe = ManualCompiler.load(classes, sources);
     }
 
     @AfterAll

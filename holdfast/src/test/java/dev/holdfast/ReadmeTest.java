@@ -66,7 +66,7 @@ class ReadmeTest {
 
     @Test
     void itsFaultsShowTheHarmToLocksThatTheSafetyPageShows() throws IOException {
-        List<String> safety = Files.readAllLines(root().resolve("docs/reference/safety.md"));
+        List<String> safety = Files.readAllLines(root().resolve("docs/contributing/measurements.md"));
         List<String> rows = readme().lines()
                 .dropWhile(line -> !line.startsWith("| fault |"))
                 .takeWhile(line -> line.startsWith("|"))
@@ -103,8 +103,9 @@ class ReadmeTest {
     @Test
     void eachPageOfTheFirstReadingEndsWithALinkToTheNext() throws IOException {
         Path page = root().resolve("README.md");
-        for (String next :
-                List.of("start/getting-started.md", "start/concepts.md", "features/locks.md", "operate/checklist.md")) {
+        List<String> path =
+                List.of("start/getting-started.md", "start/concepts.md", "features/locks.md", "operate/production.md");
+        for (String next : path) {
             Path target = root().resolve("docs").resolve(next);
             List<String> lines = Files.readAllLines(page);
             assertThat(lines.get(lines.size() - 1))

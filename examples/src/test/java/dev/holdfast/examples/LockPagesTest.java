@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.holdfast.Holdfast;
+import dev.holdfast.lock.DistributedReadWriteLock;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.fence.JdbcFenceGate;
@@ -55,7 +56,7 @@ final class LockPagesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"locks, SendInvoice", "multi-locks, Transfer", "semaphores, GatewayCalls"})
+    @CsvSource({"locks, SendInvoice", "other-locks, Transfer", "semaphores, GatewayCalls"})
     void theFirstExampleOfAPageRuns(String page, String type) throws Exception {
         try (URLClassLoader loader = compile("features/" + page + ".md", type)) {
             method(loader, type, "main").invoke(null, (Object) new String[0]);
@@ -136,8 +137,59 @@ final class LockPagesTest {
     }
 
     @Test
+    void fencedReadersShutOutAnEarlierWriterAndNoticeALaterOneButDoNotRejectEachOther() throws Exception {
+        DistributedReadWriteLock lock = holdfast.readWriteLock("invoice:42");
+        try (Connection database = invoiceOf100();
+                Statement statement = database.createStatement()) {
+            statement.execute(readersSql(0).get(0));
+            List<String> staleWriter;
+            try (LockLease lease = lock.writeLock().acquire()) {
+                staleWriter = readersSql(lease.fencingToken());
+                assertThat(statement.executeUpdate(staleWriter.get(1))).isOne();
+            }
+            List<String> staleReader;
+            try (LockLease one = lock.readLock().acquire();
+                    LockLease other = lock.readLock().acquire()) {
+                List<String> higher = readersSql(Math.max(one.fencingToken(), other.fencingToken()));
+                staleReader = readersSql(Math.min(one.fencingToken(), other.fencingToken()));
+                assertThat(read(statement, higher)).containsExactly(100L);
+                assertThat(statement.executeUpdate(staleWriter.get(2))).isZero();
+                assertThat(read(statement, staleReader)).containsExactly(100L);
+                assertThat(read(statement, higher)).containsExactly(100L);
+            }
+            try (LockLease lease = lock.writeLock().acquire()) {
+                List<String> writer = readersSql(lease.fencingToken());
+                assertThat(statement.executeUpdate(writer.get(1))).isOne();
+                assertThat(read(statement, staleReader)).containsExactly(100L);
+                assertThat(statement.executeUpdate(writer.get(2))).isOne();
+            }
+            assertThat(read(statement, staleReader)).isEmpty();
+            try (LockLease lease = lock.readLock().acquire()) {
+                assertThat(read(statement, readersSql(lease.fencingToken()))).containsExactly(150L);
+            }
+        }
+    }
+
+    /** The statements of "Fence readers": the new column, two for a writer of the amount 150, and two for a reader. */
+    private static List<String> readersSql(long token) throws IOException {
+        return block("features/fencing.md", "sql", "-- a reader")
+                .replace(":token", Long.toString(token))
+                .replace(":amount", "150")
+                .lines()
+                .filter(line -> !line.startsWith("--"))
+                .toList();
+    }
+
+    private static List<Long> read(Statement statement, List<String> sql) throws SQLException {
+        statement.executeUpdate(sql.get(3));
+        try (ResultSet row = statement.executeQuery(sql.get(4))) {
+            return row.next() ? List.of(row.getLong(1)) : List.of();
+        }
+    }
+
+    @Test
     void theProductionClientFinishesItsWorkAndReleasesItsLockOnSigterm() throws Exception {
-        compile("operate/checklist.md", "BillingService").close();
+        compile("operate/production.md", "BillingService").close();
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         ProcessBuilder command = new ProcessBuilder(
                         java, "-cp", classes + System.getProperty("path.separator") + CLASS_PATH, "BillingService")
