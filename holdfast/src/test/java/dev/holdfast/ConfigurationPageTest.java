@@ -4,20 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.counter.BufferOptions;
 import dev.holdfast.counter.CounterOptions;
-import dev.holdfast.counter.Counters;
 import dev.holdfast.counter.id.IdOptions;
 import dev.holdfast.counter.idempotency.IdempotencyOptions;
-import dev.holdfast.counter.memory.InMemoryCounterStore;
 import dev.holdfast.counter.sequence.SequencerOptions;
 import dev.holdfast.counter.version.VersionedOptions;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.election.LeaderElection;
 import dev.holdfast.lock.election.LeaderObserver;
-import dev.holdfast.lock.meeting.Meetings;
 import dev.holdfast.lock.memory.InMemoryLeaseStore;
-import dev.holdfast.lock.memory.InMemoryMeetingStore;
-import dev.holdfast.lock.quorum.QuorumLeaseStore;
 import dev.holdfast.lock.serial.SerialExecutor;
 import dev.holdfast.redis.lettuce.LettuceTransport;
 import java.io.IOException;
@@ -43,7 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * {@code docs/reference/configuration.md}, with the tables of defaults that it links to, has every option of every
- * exported class, no other, and the defaults the code has.
+ * exported class but the lower-level builders, no other, and the defaults the code has.
  */
 class ConfigurationPageTest {
 
@@ -58,7 +53,9 @@ class ConfigurationPageTest {
     /** A type has a section with a row for each option, one row that lists them, or a link to a feature's table. */
     private static final Pattern HEADING = Pattern.compile("^(?:### |[-|] \\[?)`([A-Z][\\w.]+)`");
 
-    private static final Pattern LINKED = Pattern.compile("\\[`([\\w.]+)`]\\(\\.\\./([\\w/.-]+)#defaults\\)");
+    private static final Pattern LINKED = Pattern.compile("^[-|] \\[`[\\w.]+`]\\(\\.\\./([\\w/.-]+)#([\\w-]+)\\)");
+
+    private static final Pattern OPTION = Pattern.compile("`([a-z]\\w*)[`(]");
 
     private static final Pattern LISTED = Pattern.compile("`(\\w+)` \\(([^()]*)\\)");
 
@@ -67,6 +64,20 @@ class ConfigurationPageTest {
 
     /** A builder that says what a saga does, not how. */
     private static final String NO_SETTINGS = "Saga.Builder";
+
+    /** The page only names these builders, and leaves their options to the Javadoc. */
+    private static final Set<String> LOWER_LEVEL = Set.of(
+            "LettuceTransport.Builder",
+            "Locks.Builder",
+            "Counters.Builder",
+            "Meetings.Builder",
+            "QuorumLeaseStore.Builder");
+
+    @Test
+    void namesTheLowerLevelBuilders() throws IOException {
+        String page = Files.readString(TOP.resolve("docs/reference/configuration.md"));
+        for (String type : LOWER_LEVEL) assertThat(page).contains("`" + type + "`");
+    }
 
     @Test
     void hasEveryOptionAndNoOther() throws IOException {
@@ -82,7 +93,9 @@ class ConfigurationPageTest {
         List<String> real = new ArrayList<>();
         for (Object settings : settings()) {
             String type = simple(settings.getClass().getName());
-            page.getOrDefault(type, Map.of()).forEach((option, text) -> {
+            // Holdfast.Builder takes some of its defaults from the builders below it.
+            String section = LOWER_LEVEL.contains(type) ? "Holdfast.Builder" : type;
+            page.getOrDefault(section, Map.of()).forEach((option, text) -> {
                 String value = plain(valueOf(settings, option));
                 if (value == null) return;
                 said.add(type + "." + option + ": " + text);
@@ -99,9 +112,6 @@ class ConfigurationPageTest {
                     Holdfast.builder("redis://localhost"),
                     LettuceTransport.builder("redis://localhost"),
                     locks,
-                    Counters.builder(new InMemoryCounterStore()),
-                    Meetings.builder(new InMemoryMeetingStore()),
-                    QuorumLeaseStore.builder(),
                     LeaderElection.builder(client.lock("name")),
                     LeaderObserver.builder(() -> {
                         throw new UnsupportedOperationException();
@@ -157,6 +167,7 @@ class ConfigurationPageTest {
         Map<String, Map<String, String>> types = new TreeMap<>();
         Map<String, String> rows = new LinkedHashMap<>();
         for (String line : Files.readAllLines(TOP.resolve("docs/reference/configuration.md"))) {
+            if (line.equals("## Exceptions")) break;
             Matcher heading = HEADING.matcher(line);
             if (heading.find()) types.put(heading.group(1), rows = new LinkedHashMap<>());
             else if (line.startsWith("#")) rows = new LinkedHashMap<>();
@@ -174,15 +185,20 @@ class ConfigurationPageTest {
         return types;
     }
 
-    /** Reads the table under "Defaults". Where two types share a table, each option is qualified by its type. */
-    private static Map<String, String> featureDefaults(String type, String page) throws IOException {
-        String text = Files.readString(TOP.resolve("docs").resolve(page));
-        String section = text.split("\n## Defaults\n", 2)[1].split("\n## ", 2)[0];
-        Pattern option = Pattern.compile("`(?:" + Pattern.quote(type + ".") + ")?([a-z]\\w*)[`(]");
+    /** Reads the table of a section, if it has one with the column "default". */
+    private static Map<String, String> featureDefaults(String page, String anchor) throws IOException {
         Map<String, String> defaults = new LinkedHashMap<>();
-        for (String row : section.lines().filter(line -> line.startsWith("| `")).toList()) {
-            String[] cells = row.split(" \\| ", 3);
-            option.matcher(cells[0]).results().forEach(name -> defaults.put(name.group(1), cells[1]));
+        boolean inSection = false;
+        int column = -1;
+        for (String line : Files.readAllLines(TOP.resolve("docs").resolve(page))) {
+            if (line.startsWith("#"))
+                inSection = line.replaceFirst("#+ ", "").replace(' ', '-').equalsIgnoreCase(anchor);
+            List<String> cells = List.of(line.split(" \\| ", -1));
+            if (!inSection || !line.startsWith("|")) column = -1;
+            else if (column < 0) column = cells.indexOf("default");
+            else
+                for (Matcher option = OPTION.matcher(cells.get(0)); option.find(); )
+                    defaults.put(option.group(1), cells.get(column));
         }
         return defaults;
     }
@@ -204,7 +220,7 @@ class ConfigurationPageTest {
                 if (!method.find() || !method.group(1).replaceFirst("<.*", "").equals(type)) continue;
                 String name = simple(type);
                 // The page has one sentence on the clock of tests.
-                if (method.group(2).equals("time")) continue;
+                if (method.group(2).equals("time") || LOWER_LEVEL.contains(name)) continue;
                 if (name.endsWith("Options") || name.endsWith(".Builder") && !name.equals(NO_SETTINGS))
                     options.add(name + "." + method.group(2));
             }

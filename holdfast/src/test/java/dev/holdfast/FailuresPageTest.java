@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/reference/exceptions.md} has every exception that applications can meet, and none that does not exist. */
+/** {@code docs/reference/configuration.md} has every exception that applications can meet, and none that does not exist. */
 class FailuresPageTest {
 
     private static final Path TOP = Path.of("").toAbsolutePath().getParent();
@@ -37,7 +37,7 @@ class FailuresPageTest {
     }
 
     private static Set<String> named() throws IOException {
-        return matches(NAMED, Files.readString(TOP.resolve("docs/reference/exceptions.md")));
+        return matches(NAMED, Files.readString(TOP.resolve("docs/reference/configuration.md")));
     }
 
     private static Set<String> exported() throws IOException {

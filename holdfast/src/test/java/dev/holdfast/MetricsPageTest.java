@@ -8,8 +8,11 @@ import dev.holdfast.lock.election.LeaderElection;
 import dev.holdfast.lock.micrometer.LockMeters;
 import dev.holdfast.lock.micrometer.LockObservations;
 import dev.holdfast.lock.micrometer.MeterDefinition;
+import dev.holdfast.lock.micrometer.MeterOptions;
 import dev.holdfast.lock.micrometer.MeterTag;
+import dev.holdfast.lock.micrometer.NameTagger;
 import dev.holdfast.lock.redis.RedisFenceGate;
+import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.redis.micrometer.MeteredTransport;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
@@ -21,14 +24,23 @@ import org.junit.jupiter.api.Test;
 /** The page says what the code does. */
 class MetricsPageTest {
 
-    private static final Path PAGE = Path.of("..", "docs", "metrics.md");
+    private static final Path PAGE = Path.of("..", "docs", "operate", "monitoring.md");
 
     @Test
-    void thePageIsAsWrittenFromTheCode() throws IOException {
-        if (Boolean.getBoolean("holdfast.metrics.write")) Files.writeString(PAGE, MetricsPage.text());
+    void theTablesAreAsWrittenFromTheCode() throws IOException {
+        String regenerated = MetricsPage.regenerate(Files.readString(PAGE));
+        if (Boolean.getBoolean("holdfast.metrics.write")) Files.writeString(PAGE, regenerated);
         assertThat(Files.readString(PAGE))
-                .as("write it anew with -Dholdfast.metrics.write=true, as its head says")
-                .isEqualTo(MetricsPage.text());
+                .as("regenerate the tables with -Dholdfast.metrics.write=true")
+                .isEqualTo(regenerated);
+    }
+
+    @Test
+    void theTextNamesTheKindsAndTheLimitOfGroups() throws IOException {
+        assertThat(Files.readString(PAGE))
+                .contains("is one of " + MeterTag.of("kind", Kind.values()).values() + ".")
+                .contains("Beyond " + MeterOptions.DEFAULT_MOST_GROUPS + " groups")
+                .contains("reported as `" + NameTagger.OTHER + "`");
     }
 
     /** What the page shows; that it compiles is all that is asked of it. */
@@ -47,9 +59,9 @@ class MetricsPageTest {
 
     @Test
     void thePagesExampleCompiles() throws IOException {
-        String page = MetricsPage.text();
-        String shown = page.substring(page.indexOf("```java") + 7, page.indexOf("```\n\n"))
-                .replaceAll("(?m)^import .*", "");
+        String page = Files.readString(PAGE);
+        int start = page.indexOf("```java") + 7;
+        String shown = page.substring(start, page.indexOf("```", start)).replaceAll("(?m)^import .*", "");
         String compiled = Files.readString(Path.of("src/test/java/dev/holdfast/MetricsPageTest.java"));
         assertThat(compiled.replaceAll("\\s+", "")).contains(shown.replaceAll("\\s+", ""));
     }

@@ -17,13 +17,13 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The commands of {@code docs/runbook.md}, as printed, in the namespace of {@code docs/operate/production.md}. */
+/** The commands of {@code docs/operate/troubleshooting.md}, as printed, in the namespace of {@code docs/operate/production.md}. */
 @Tag("long")
 class RunbookCommandsTest {
 
     @Test
     void theyFindALockAndRevokeOnePermit() throws Exception {
-        List<String> printed = Files.readAllLines(Path.of("../docs/runbook.md")).stream()
+        List<String> printed = Files.readAllLines(Path.of("../docs/operate/troubleshooting.md")).stream()
                 .filter(line -> line.startsWith("holdfast "))
                 .toList();
         assertThat(printed).hasSize(4);

@@ -30,6 +30,9 @@ import java.util.function.Supplier;
  * in the registry and allocates nothing, apart from what the registry's own timers do. Gauges of present holds and
  * waits are computed only when somebody reads them. It keeps neither clients nor their locks alive.
  *
+ * <p>If the registry throws, the client logs the exception and continues. A {@code MeterFilter} that merges gauges causes a
+ * warning.
+ *
  * <p>Safe for use by many threads.
  */
 public final class LockMeters implements LockListener {

@@ -14,7 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The definition of a meter. Meters are registered from it, and {@code docs/metrics.md} is generated from it.
+ * The definition of a meter. Meters are registered from it, and the tables in {@code docs/operate/monitoring.md} are
+ * generated from it.
  *
  * @param name the name of the meter, with dots
  * @param type timer, counter, gauge or distribution summary

@@ -69,8 +69,9 @@ public final class MeterOptions {
      * {@return the defaults: a name's group is the part before its first colon, with at most 100 groups; timers have
      * twelve buckets from 100 µs to 30 s, and waits and holds four more up to 1 000 s} A name without a colon is its own
      * group. Names with a digit and no colon, such as {@code order-42}, get a fifth of the groups (at least 20). The
-     * prefixes {@code lock:} and {@code locks:}, and those of the Spring adapters, are skipped. A
-     * {@linkplain #withTagger tagger} replaces these rules.
+     * prefixes {@code lock:} and {@code locks:}, and those of the Spring adapters, are skipped. Names with such a prefix
+     * get at most half of the groups, and further ones are reported under their prefix. A segment with an at sign, such as a
+     * mail address, never becomes a group. A {@linkplain #withTagger tagger} replaces these rules.
      */
     public static MeterOptions defaults() {
         return DEFAULTS;

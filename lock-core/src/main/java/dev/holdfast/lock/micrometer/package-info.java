@@ -8,7 +8,7 @@
  * Locks locks = Locks.builder(store).listener(meters).build();
  * }</pre>
  *
- * <p>All meters are listed in {@code docs/metrics.md}, which is generated from {@link
+ * <p>All meters are listed in {@code docs/operate/monitoring.md}, whose tables are generated from {@link
  * dev.holdfast.lock.micrometer.LockMeter}. Names of locks never become tags. A {@link
  * dev.holdfast.lock.micrometer.NameTagger} maps them to groups, and the number of groups is limited.
  */

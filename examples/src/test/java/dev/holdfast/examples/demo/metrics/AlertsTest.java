@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class AlertsTest {
 
     private static final Pattern NAME = Pattern.compile("- alert: (\\w+)");
-    private static final Pattern RUNBOOK = Pattern.compile("runbook: docs/runbook\\.md#(\\w+)");
+    private static final Pattern RUNBOOK = Pattern.compile("runbook: docs/operate/troubleshooting\\.md#(\\w+)");
+    private static final String PAGE = "../operate/troubleshooting.md";
 
     private static List<String> found(Pattern pattern, String file) throws IOException {
         return pattern.matcher(Files.readString(Dashboard.DIRECTORY.resolve(file)))
@@ -35,10 +36,10 @@ final class AlertsTest {
                 .containsExactlyElementsOf(alerts.stream()
                         .map(alert -> alert.toLowerCase(Locale.ROOT))
                         .toList());
-        List<String> sections = found(Pattern.compile("\n## (\\w+)\n"), "../runbook.md");
+        List<String> sections = found(Pattern.compile("\n### (Holdfast\\w+)\n"), PAGE);
         assertThat(sections).containsExactlyInAnyOrderElementsOf(alerts);
         List<String> severities = found(Pattern.compile("severity: (\\w+)"), "alerts.yml");
-        String runbook = Files.readString(Dashboard.DIRECTORY.resolve("../runbook.md"));
+        String runbook = Files.readString(Dashboard.DIRECTORY.resolve(PAGE));
         assertThat(runbook).contains("The first three are critical, the others warnings.");
         for (int i = 0; i < alerts.size(); i++)
             assertThat(severities.get(i))
