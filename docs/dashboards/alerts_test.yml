@@ -36,7 +36,7 @@ tests:
               description: >-
                 In the last 5 minutes a lost about 1 leases on lock orders before releasing them (expired).
                 Another process may have held them concurrently.
-              runbook: docs/runbook.md#holdfastleaselost
+              runbook: docs/operate/troubleshooting.md#holdfastleaselost
       - eval_time: 12m
         alertname: HoldfastLeaseLost
     promql_expr_test:

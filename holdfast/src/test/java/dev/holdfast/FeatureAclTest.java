@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** {@link Holdfast#connect} with the lines of {@code docs/security.md} for every client and for one feature. */
+/** {@link Holdfast#connect} with the lines of {@code docs/operate/security.md} for every client and for one feature. */
 class FeatureAclTest {
 
     @AutoClose

@@ -72,7 +72,7 @@ class LinksTest {
                 if (!leadsSomewhere(TOP.resolve("README.md"), link)) broken.add(file + ": " + link);
             }
         }
-        assertThat(named).contains("docs/hosted.md", "docs/runbook.md#holdfastleaselost");
+        assertThat(named).contains("docs/operate/hosted.md", "docs/operate/troubleshooting.md#holdfastleaselost");
         assertThat(broken).isEmpty();
     }
 

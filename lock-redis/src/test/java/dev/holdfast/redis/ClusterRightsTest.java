@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The permissions that {@code docs/security.md} documents for a cluster, in addition to those of a feature. */
+/** The permissions that {@code docs/operate/security.md} documents for a cluster, in addition to those of a feature. */
 @Tag("topology")
 @Timeout(120)
 class ClusterRightsTest {

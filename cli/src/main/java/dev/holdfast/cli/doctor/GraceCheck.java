@@ -14,7 +14,7 @@ final class GraceCheck {
     private static final List<String> PROBE = List.of(
             "EVAL", "return {string.match(tostring(redis.pcall('INFO', 'server')), 'run_id:(%w+)') or ''}", "0");
 
-    private static final String USE_FENCING = "Check fencing tokens, and see docs/hosted.md.";
+    private static final String USE_FENCING = "Check fencing tokens, and see docs/operate/hosted.md.";
 
     private GraceCheck() {}
 

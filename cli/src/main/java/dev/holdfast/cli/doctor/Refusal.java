@@ -23,7 +23,7 @@ final class Refusal {
             return Finding.problem(
                     "rights",
                     "a Sentinel denies access: " + message,
-                    "Grant the ACL permissions that docs/security.md lists for Sentinels.");
+                    "Grant the ACL permissions that docs/operate/security.md lists for Sentinels.");
         return explain(first, message);
     }
 
@@ -39,7 +39,7 @@ final class Refusal {
                 "deadlocks",
                 "the deadlock check was skipped: " + message,
                 message.contains("NOPERM")
-                        ? "Check the ACL permissions for inspection: see docs/security.md."
+                        ? "Check the ACL permissions for inspection: see docs/operate/security.md."
                         : "Fix any problem above, and run holdfast inspect --deadlocks.");
     }
 
@@ -68,7 +68,7 @@ final class Refusal {
             return Finding.problem(
                     "rights",
                     server + " denies access: " + message,
-                    "Grant the ACL permissions that docs/security.md lists for every client.");
+                    "Grant the ACL permissions that docs/operate/security.md lists for every client.");
         if (message.contains("LOADING"))
             return Finding.problem("loading", server + " is loading its data", "Wait until loading has finished.");
         if (message.contains("no answer within") || message.contains("Read timed out"))

@@ -25,7 +25,7 @@ public final class TlsAdvice {
             return Optional.of(
                     "The server's certificate has no subject alternative name (SAN) for this host: use a name"
                             + " that it lists, or reissue it. If Sentinels or cluster nodes announce IP addresses, see"
-                            + " docs/security.md.");
+                            + " docs/operate/security.md.");
         if (!isCutOff(failure)) return Optional.empty();
         return Optional.of(
                 hasCertificate

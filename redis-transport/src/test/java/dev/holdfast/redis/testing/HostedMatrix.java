@@ -19,11 +19,11 @@ import org.junit.jupiter.api.TestFactory;
 @Tag("topology")
 public abstract class HostedMatrix {
 
-    /** Asks clients by scripts without keys, which one service refuses: docs/hosted.md says so. */
+    /** Asks clients by scripts without keys, which one service refuses: docs/operate/hosted.md says so. */
     private static final String INSPECTION =
             "RedisContracts\\$(Inspection|Deadlock|ForceRelease|Names|YieldRequest|ObservedLeader) .*";
 
-    /** Need a command that another service refuses within scripts: docs/hosted.md says so. */
+    /** Need a command that another service refuses within scripts: docs/operate/hosted.md says so. */
     private static final String REGIONS = "RedisRegional\\w*Test.*";
 
     @TestFactory

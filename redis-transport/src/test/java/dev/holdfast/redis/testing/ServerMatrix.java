@@ -36,7 +36,7 @@ import org.opentest4j.TestAbortedException;
 @Tag("containers")
 public abstract class ServerMatrix {
 
-    /** The tested servers of {@code docs/operations.md}, and the oldest supported line of Redis. */
+    /** The tested servers of {@code docs/operate/redis.md}, and the oldest supported line of Redis. */
     private static final String IMAGES =
             "redis:6.2,redis:7.0,redis:7.2,redis:7.4,redis:8.6,redis:8.8,valkey/valkey:9.1";
 

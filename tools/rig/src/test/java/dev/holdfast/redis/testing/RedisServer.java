@@ -138,7 +138,7 @@ public final class RedisServer extends LocalRedis {
 
     /**
      * The URI of the {@linkplain #shared() shared} server for a user with exactly the permissions that {@code
-     * docs/security.md} documents. If a test is refused here, it uses a command or key that the page does not
+     * docs/operate/security.md} documents. If a test is refused here, it uses a command or key that the page does not
      * permit yet: add it there, to the line of the feature.
      */
     public String restrictedUri() {
