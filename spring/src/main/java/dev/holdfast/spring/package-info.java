@@ -31,6 +31,11 @@
  *       ends.
  * </ul>
  *
+ * <h2>Tracing of Redis commands</h2>
+ *
+ * <p>With Boot's tracing, Holdfast's own Redis commands have no spans, and Lettuce's meters do not count them. If you declare your own
+ * {@code Holdfast} bean over a traced {@code RedisClient}, it keeps that client's tracing.
+ *
  * <h2>A method that outlives the shutdown</h2>
  *
  * <p>A guarded method keeps its lock until it returns, and a warning names the method. Only a blocking method can then take further locks
