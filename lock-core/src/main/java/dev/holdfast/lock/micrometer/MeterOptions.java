@@ -114,8 +114,8 @@ public final class MeterOptions {
     }
 
     /**
-     * Sets whether timers also have Micrometer's percentile histogram: finer buckets, and some five times as many
-     * series. Default: false.
+     * Sets whether timers also have Micrometer's percentile histogram: finer buckets up to 30 s, and some five times as
+     * many series. Default: false.
      *
      * @param histogram whether to publish it
      * @return a copy with this setting
