@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class QuorumRecoveryTest {
 
-    /** The wait between two restarts in docs/operate/redis.md, which {@code holdfast doctor} counts down. */
+    /** The wait between two restarts in docs/operate/failover.md, which {@code holdfast doctor} counts down. */
     private static final Duration BETWEEN_RESTARTS = percentOfLongest(130);
 
     private final TestQuorum quorum = new TestQuorum(3);

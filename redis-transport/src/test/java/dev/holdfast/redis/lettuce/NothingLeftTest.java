@@ -115,7 +115,7 @@ public class NothingLeftTest {
 
     /**
      * Simulates the redeployment of a web application. From 4.2.19 on, Netty registers itself with the JDK's flight
-     * recorder for as long as the JVM runs, unless this property says otherwise; docs/operate/redis.md tells it.
+     * recorder for as long as the JVM runs, unless this property says otherwise; docs/reference/artifacts.md tells it.
      */
     @Test
     void classesCanBeUnloadedAfterClosing() throws Exception {
