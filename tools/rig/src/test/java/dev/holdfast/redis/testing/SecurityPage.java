@@ -38,8 +38,7 @@ public final class SecurityPage {
     /** The ACL rules of a feature. */
     public static List<String> rights(String feature) {
         List<String> rights = RIGHTS.get(feature);
-        if (rights == null)
-            throw new IllegalArgumentException("docs/operate/security.md has no line for " + feature);
+        if (rights == null) throw new IllegalArgumentException("docs/operate/security.md has no line for " + feature);
         return rights;
     }
 
