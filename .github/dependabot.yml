@@ -9,10 +9,6 @@ updates:
         patterns: ['org.apache.maven.plugins:*', 'org.codehaus.mojo:*', 'com.diffplug.spotless:*']
       tests:
         patterns: ['org.junit*', 'org.assertj:*', 'org.awaitility:*', 'com.tngtech.archunit:*', 'org.seleniumhq.selenium:*']
-    ignore:
-      # The last one that runs on JDK 17.
-      - dependency-name: com.google.errorprone:error_prone_core
-        versions: ['>= 2.43.0']
   - package-ecosystem: github-actions
     directory: /
     schedule:

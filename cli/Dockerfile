@@ -1,5 +1,5 @@
 # The command holdfast as an image. From the root of the clone: docker build -f cli/Dockerfile -t holdfast .
-FROM maven:3.9-eclipse-temurin-25 AS build
+FROM maven:3.10-eclipse-temurin-25 AS build
 COPY . /src
 RUN /src/cli/install /opt/holdfast
 

@@ -22,7 +22,7 @@ body:
     attributes:
       label: Versions
       description: Of Holdfast, the JDK, the Redis client (Lettuce, Redisson or Jedis) and the server.
-      placeholder: Holdfast 1.1.3, JDK 21, Lettuce 7.9.0, Redis 8.6
+      placeholder: Holdfast 2.1.0, JDK 25, Lettuce 7.9.0, Redis 8.6
     validations:
       required: true
   - type: dropdown

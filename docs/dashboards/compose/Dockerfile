@@ -1,11 +1,11 @@
 # The demo as an image. Built from the top of the project: docker build -f docs/dashboards/compose/Dockerfile .
-FROM maven:3.9-eclipse-temurin-17 AS build
+FROM maven:3.10-eclipse-temurin-25 AS build
 WORKDIR /holdfast
 COPY . .
 RUN mvn -B -ntp -q -pl examples -am package -DskipTests
 
 # Ubuntu's, for its kill: the demo stops and resumes workers with it.
-FROM eclipse-temurin:17-jre-jammy
+FROM eclipse-temurin:25-jre-noble
 COPY --from=build /holdfast/examples/target/holdfast-demo.jar /holdfast-demo.jar
 USER nobody
 WORKDIR /tmp

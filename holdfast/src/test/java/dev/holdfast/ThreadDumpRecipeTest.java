@@ -19,15 +19,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The thread dump of {@code docs/operate/troubleshooting.md}, as printed, of this JVM. */
 @Timeout(120)
 @Tag("long")
-@EnabledForJreRange(min = JRE.JAVA_21)
 @DisabledOnOs(OS.WINDOWS)
 class ThreadDumpRecipeTest {
 
@@ -41,7 +38,7 @@ class ThreadDumpRecipeTest {
     void theCommandsShowWhereAVirtualThreadIsStuck(@TempDir Path folder) throws Exception {
         Matcher printed = COMMANDS.matcher(Files.readString(PAGE));
         assertThat(printed.find()).isTrue();
-        ExecutorService threads = virtualThreads();
+        ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         try (Holdfast holdfast = Holdfast.inMemory()) {
             Future<Boolean> holder = threads.submit(() -> hangWithTheLock(holdfast));
             held.await();
@@ -75,11 +72,6 @@ class ThreadDumpRecipeTest {
             dumped.await();
             return lease.isHeld();
         }
-    }
-
-    private static ExecutorService virtualThreads() throws ReflectiveOperationException {
-        return (ExecutorService)
-                Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
     }
 
     private static String run(String commands) throws Exception {

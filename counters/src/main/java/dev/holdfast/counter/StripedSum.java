@@ -55,7 +55,7 @@ final class StripedSum {
     boolean add(long delta) {
         if (delta > LARGEST_STEP || delta < -LARGEST_STEP) return addLarge(delta);
         // Thread ids are consecutive, so the threads of one pool use different stripes.
-        int stripe = (((int) Thread.currentThread().getId() & mask) + 1) * PADDING;
+        int stripe = (((int) Thread.currentThread().threadId() & mask) + 1) * PADDING;
         long before = (long) STRIPES.getAndAdd(stripes, stripe, delta);
         if (before >= CLOSED_FROM) throw refuse(stripe);
         long after = before + delta;

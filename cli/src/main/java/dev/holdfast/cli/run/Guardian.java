@@ -27,7 +27,6 @@ final class Guardian {
 
     private Process shell;
     private BufferedWriter requests;
-    private @Nullable String ability;
     private @Nullable String watched;
 
     private Guardian(Process shell) {
@@ -46,6 +45,7 @@ final class Guardian {
     private static Process startShell() throws IOException {
         // In a session of its own it survives a KILL or STOP to the process group, as a detached worker does.
         return new ProcessBuilder(inNewSession(List.of("/bin/sh", "-c", script(), "holdfast-guardian")))
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
     }
@@ -67,28 +67,6 @@ final class Guardian {
                     .filter(line -> !line.startsWith("#"))
                     .collect(Collectors.joining("\n"));
         }
-    }
-
-    /**
-     * The words that start a command so that QUIT reaches it: before version 25 Java starts each process with this signal
-     * blocked.
-     */
-    List<String> unblocking(List<String> words) {
-        // env would take such a name for one of its variables or options.
-        boolean odd = words.get(0).startsWith("-") || words.get(0).indexOf('=') >= 0;
-        if (Runtime.version().feature() >= 25 || odd || !canUnblock()) return words;
-        return Stream.concat(Stream.of("env", "--default-signal=QUIT"), words.stream())
-                .toList();
-    }
-
-    private boolean canUnblock() {
-        try {
-            if (ability == null)
-                ability = shell.inputReader(StandardCharsets.UTF_8).readLine();
-        } catch (IOException e) {
-            // Somebody has killed the guardian.
-        }
-        return "yes".equals(ability);
     }
 
     /**

@@ -48,9 +48,9 @@ final class ProtectedCommand implements AutoCloseable {
 
     /** Prepares a command. Takes all arguments of this process. */
     ProtectedCommand(List<String> arguments) {
-        starter = ForkedCommand.find(arguments).orElseGet(() -> new SpawnedCommand(guardian::unblocking));
+        starter = ForkedCommand.find(arguments).orElseGet(SpawnedCommand::new);
         family = starter.family();
-        List<String> witness = guardian.unblocking(List.of("/bin/sh", "-c", SignalWitness.SCRIPT));
+        List<String> witness = List.of("/bin/sh", "-c", SignalWitness.SCRIPT);
         try {
             inGroup = new SignalWitness(witness);
             outsideGroup = new SignalWitness(Guardian.inNewSession(witness));

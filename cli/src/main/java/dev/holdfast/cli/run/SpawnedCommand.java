@@ -6,27 +6,19 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Starts the command from the JVM, where there is no {@link ForkedCommand}. It then inherits less from the caller. */
 final class SpawnedCommand implements CommandStarter {
 
-    /** The number of the error, in the words of JDK 17 and of later ones. */
+    /** The number of the error, in the JDK's message. */
     private static final Pattern ERROR_NUMBER = Pattern.compile("error[=:] ?(\\d+)");
 
     private static final int ACCESS_DENIED = 13;
 
     /** The launcher keeps the caller's value of a variable that it changes under this prefix. */
     private static final String SAVED = "HOLDFAST_CALLER_";
-
-    private final UnaryOperator<List<String>> unblocking;
-
-    /** Takes {@link Guardian#unblocking}. */
-    SpawnedCommand(UnaryOperator<List<String>> unblocking) {
-        this.unblocking = unblocking;
-    }
 
     @Override
     public ProcessFamily family() {
@@ -35,7 +27,7 @@ final class SpawnedCommand implements CommandStarter {
 
     @Override
     public Child start(List<String> words, Map<String, String> variables) {
-        ProcessBuilder builder = new ProcessBuilder(unblocking.apply(words)).inheritIO();
+        ProcessBuilder builder = new ProcessBuilder(words).inheritIO();
         Map<String, String> environment = builder.environment();
         environment.putAll(variables);
         System.getenv().forEach((name, value) -> {

@@ -8,11 +8,9 @@
 #                              GRACE is 0
 #   kill SIGNAL PID...
 #   done                       the command has ended
-# Its first line of output says whether env can unblock signals.
 trap '' HUP INT QUIT TERM TSTP USR1 USR2
 # The name of a process need not be valid in the caller's locale.
 export LC_ALL=C
-if env --default-signal=QUIT true 2>/dev/null; then echo yes; else echo no; fi
 exec 3>&2 >/dev/null 2>&1
 sleep 0.01 && fractions=yes || fractions=
 mark=

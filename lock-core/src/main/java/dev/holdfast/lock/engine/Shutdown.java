@@ -24,7 +24,7 @@ final class Shutdown {
 
     /** Called by the closing thread before any hold is revoked. */
     void begin() {
-        closerId = Thread.currentThread().getId();
+        closerId = Thread.currentThread().threadId();
     }
 
     /** Called under the mutex of the hold's resource, just before the hold is lost. */

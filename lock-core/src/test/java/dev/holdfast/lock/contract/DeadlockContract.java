@@ -64,7 +64,7 @@ public abstract class DeadlockContract extends Contract {
     }
 
     private static String thread(Call<?> call) {
-        return call.thread().getName() + '#' + call.thread().getId();
+        return call.thread().getName() + '#' + call.thread().threadId();
     }
 
     private static List<String> threads(Deadlock deadlock) {

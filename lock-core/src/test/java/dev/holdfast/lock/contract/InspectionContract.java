@@ -45,7 +45,7 @@ public abstract class InspectionContract extends WatcherContract {
     }
 
     private static String thread(Call<?> call) {
-        return call.thread().getName() + '#' + call.thread().getId();
+        return call.thread().getName() + '#' + call.thread().threadId();
     }
 
     private static List<String> threads(List<Waiter> waiters) {

@@ -1,26 +1,26 @@
 package dev.holdfast.lock.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.holdfast.lock.DistributedLock;
 import dev.holdfast.lock.EngineAccess;
 import dev.holdfast.lock.Lease;
 import dev.holdfast.lock.Locks;
+import dev.holdfast.lock.internal.Blocking;
 import dev.holdfast.lock.testing.PoolWorker;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 
 /** Callers whose wait ends, or may end, without an answer: none leaves a request that is granted later. */
 @Timeout(120)
@@ -83,28 +83,33 @@ class PoolWorkersTest {
         assertThat(store.size()).isZero();
     }
 
-    /** An unexpected error; later versions of the JDK no longer offer this method. */
     @Test
-    @EnabledForJreRange(max = JRE.JAVA_19)
-    @SuppressWarnings("deprecation")
-    void aCallerThatIsStoppedWhileItWaitsWithdrawsItsRequest() throws Exception {
+    void aCallerThatFailsWhileItWaitsWithdrawsItsRequest() throws Exception {
         DistributedLock lock = locks.lock("a");
         Lease first = lock.acquire();
-        AtomicReference<Throwable> thrown = new AtomicReference<>();
-        Thread waiting = new Thread(() -> {
-            try {
-                lock.acquireUninterruptibly();
-            } catch (Throwable e) {
-                thrown.set(e);
-            }
-        });
-        waiting.start();
-        Awaitility.await().until(() -> waiting.getState() == Thread.State.WAITING);
-        waiting.stop();
-        waiting.join();
-        assertThat(thrown.get()).isInstanceOf(ThreadDeath.class);
+        FutureTask<Lease> call = new FutureTask<>(lock::acquireUninterruptibly);
+        new FailingWaiter(call).start();
+        assertThatThrownBy(call::get).hasCauseInstanceOf(StackOverflowError.class);
         first.close();
         assertThat(EngineAccess.names(locks)).isZero();
         assertThat(store.size()).isZero();
+    }
+
+    /** A thread that gets an unexpected error where it would block. */
+    private static final class FailingWaiter extends Thread implements Blocking.ScheduledThread {
+
+        FailingWaiter(Runnable task) {
+            super(task);
+        }
+
+        @Override
+        public void awaitTurn(CompletableFuture<?> stage) {
+            throw new StackOverflowError();
+        }
+
+        @Override
+        public long random(long bound) {
+            return 0;
+        }
     }
 }

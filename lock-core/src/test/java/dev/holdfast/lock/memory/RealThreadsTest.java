@@ -7,7 +7,6 @@ import dev.holdfast.lock.EngineAccess;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.ReleaseOutcome;
-import java.lang.reflect.InvocationTargetException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +24,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledForJreRange;
-import org.junit.jupiter.api.condition.JRE;
 
 /**
  * The engine with real threads, the system clock and its own callback threads. Shows races that a single thread in
@@ -95,18 +92,8 @@ class RealThreadsTest {
     }
 
     @Test
-    @EnabledForJreRange(min = JRE.JAVA_21)
     void virtualThreadsNeverHoldTogether() throws Exception {
-        run(virtualThreads());
-    }
-
-    private static ExecutorService virtualThreads() throws ReflectiveOperationException {
-        try {
-            return (ExecutorService)
-                    Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
-        } catch (InvocationTargetException e) {
-            throw new AssertionError(e.getCause());
-        }
+        run(Executors.newVirtualThreadPerTaskExecutor());
     }
 
     private void run(ExecutorService threads) throws Exception {

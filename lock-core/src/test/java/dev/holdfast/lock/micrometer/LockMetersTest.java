@@ -567,13 +567,13 @@ class LockMetersTest {
         long before = 0;
         for (int round = 0; round < 1100; round++) {
             if (round == 100)
-                before = threads.getThreadAllocatedBytes(Thread.currentThread().getId());
+                before = threads.getThreadAllocatedBytes(Thread.currentThread().threadId());
             for (int i = 0; i < subjects.size(); i++) {
                 meters.acquired(subjects.get(i), lease, waited, Arrival.FRESH);
                 meters.released(subjects.get(i), waited, ReleaseOutcome.RELEASED);
             }
         }
-        long bytes = threads.getThreadAllocatedBytes(Thread.currentThread().getId()) - before;
+        long bytes = threads.getThreadAllocatedBytes(Thread.currentThread().threadId()) - before;
         assertThat(bytes / 100_000.0).as("bytes for each hold").isLessThan(4);
     }
 

@@ -1,7 +1,6 @@
 package dev.holdfast.lock.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.holdfast.lock.DistributedLock;
 import dev.holdfast.lock.DistributedSemaphore;
@@ -44,9 +43,6 @@ class VirtualThreadsTest {
 
     @BeforeEach
     void open() {
-        assumeTrue(
-                Runtime.version().feature() >= 21,
-                () -> "needs the virtual threads of JDK 21 or later, this is " + Runtime.version());
         server = RedisServer.start();
         locks = Locks.on(RedisLeaseStore.owning(LettuceTransport.connect(server.uri())));
     }
@@ -79,7 +75,7 @@ class VirtualThreadsTest {
         AtomicInteger asked = new AtomicInteger();
         CountDownLatch served = new CountDownLatch(CALLERS);
         Path file = folder.resolve("pinned.jfr");
-        ExecutorService callers = virtualThreads();
+        ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor();
         try (Recording recording = new Recording()) {
             recording.enable("jdk.VirtualThreadPinned").withoutThreshold();
             recording.start();
@@ -119,11 +115,5 @@ class VirtualThreadsTest {
         return RecordingFile.readAllEvents(file).stream()
                 .filter(event -> event.getEventType().getName().equals("jdk.VirtualThreadPinned"))
                 .toList();
-    }
-
-    /** Uses reflection, because the tests are compiled for Java 17. */
-    private static ExecutorService virtualThreads() throws ReflectiveOperationException {
-        return (ExecutorService)
-                Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
     }
 }

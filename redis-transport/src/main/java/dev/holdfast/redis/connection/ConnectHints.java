@@ -32,7 +32,7 @@ final class ConnectHints {
     static @Nullable Throwable nettyConflict(@Nullable Throwable failure) {
         for (Throwable each = failure; each != null; each = each.getCause()) {
             if (!(each instanceof LinkageError)) continue;
-            // Before JDK 21, a NoSuchFieldError does not name the class.
+            // Not every linkage error names the class in its message.
             StackTraceElement[] frames = each.getStackTrace();
             String thrower = frames.length == 0 ? "" : frames[0].getClassName();
             if (NETTY.matcher(each.getMessage() + " " + thrower).find()) return each;

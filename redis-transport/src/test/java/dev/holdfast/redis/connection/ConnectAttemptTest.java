@@ -85,10 +85,9 @@ class ConnectAttemptTest {
         assertThat(Stages.join(waits)).isLessThan(6);
     }
 
-    @SuppressWarnings("deprecation") // threadId() needs Java 19
     private static long waitsOfThisThread() {
         return ManagementFactory.getThreadMXBean()
-                .getThreadInfo(Thread.currentThread().getId())
+                .getThreadInfo(Thread.currentThread().threadId())
                 .getWaitedCount();
     }
 

@@ -160,13 +160,10 @@ public final class Load implements Trial {
 
     /** Whether this number of threads are virtual ones. */
     public static boolean areVirtual(int threads) {
-        return threads >= MANY && Runtime.version().feature() >= 21;
+        return threads >= MANY;
     }
 
-    private static ExecutorService threads(int number) throws ReflectiveOperationException {
-        if (!areVirtual(number)) return Executors.newCachedThreadPool();
-        // By reflection, because the build targets Java 17, which has no virtual threads.
-        return (ExecutorService)
-                Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
+    private static ExecutorService threads(int number) {
+        return areVirtual(number) ? Executors.newVirtualThreadPerTaskExecutor() : Executors.newCachedThreadPool();
     }
 }
