@@ -14,7 +14,7 @@ concurrency:
 
 jobs:
   stage:
-    name: ${{ matrix.stage }} on JDK ${{ matrix.java }}
+    name: ${{ matrix.stage }} with Redis from ${{ matrix.redis }}
     runs-on: ubuntu-24.04
     timeout-minutes: 70
     strategy:
@@ -22,27 +22,23 @@ jobs:
       matrix:
         # All stages of .ci/run.
         stage: [mutants, verify, long, clients, gate, check]
-        java: [17, 25]
+        # Without a Redis on the PATH the tests take the runner's Docker, as on a fresh machine.
+        redis: [apt, docker]
         exclude:
-          # This stage runs no Java.
+          # This stage needs no Redis.
           - stage: mutants
-            java: 25
+            redis: docker
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: ${{ matrix.java }}
-          cache: maven
+      - uses: ./.github/actions/toolchain
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends python3-redis
-      # The jobs on JDK 17 have a Redis on the PATH; the others take the runner's Docker, as a fresh machine does.
-      - if: matrix.java == 17
+      - if: matrix.redis == 'apt'
         run: sudo apt-get install -y -qq --no-install-recommends redis-server
       - run: .ci/run ${{ matrix.stage }}
       - uses: actions/upload-artifact@v6
         if: failure()
         with:
-          name: reports-${{ matrix.stage }}-${{ matrix.java }}
+          name: reports-${{ matrix.stage }}-${{ matrix.redis }}
           path: |
             **/target/surefire-reports
             **/target/test-*.log

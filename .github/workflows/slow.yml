@@ -30,11 +30,7 @@ jobs:
         job: ${{ fromJSON(needs.list.outputs.jobs) }}
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 17
-          cache: maven
+      - uses: ./.github/actions/toolchain
       # Servers start faster as processes than in the runner's Docker.
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends redis-server
       - if: matrix.job == 'demo'

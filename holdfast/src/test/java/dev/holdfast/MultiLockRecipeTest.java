@@ -145,7 +145,7 @@ class MultiLockRecipeTest {
     void noWorkStartsOnALeaseThatWasLostInTheExecutorsQueue() throws Exception {
         CompletableFuture<Void> resumed = new CompletableFuture<>();
         Executor stalled = task -> {
-            var unused = resumed.thenRunAsync(task);
+            var _ = resumed.thenRunAsync(task);
         };
         Duration brief = Duration.ofSeconds(2);
         LeaseOptions expiring = LeaseOptions.defaults().withDuration(brief).withMaximumHold(brief);

@@ -78,7 +78,7 @@ class LateCommandTest {
     void soIsOneWhoseOnlyCommandIsAWrite() {
         try (RedisTransport transport = AnyClient.BUILT_IN.connect(host.uri(), TIMEOUT)) {
             int connections = host.accepted();
-            var unused = sendInVain(transport, WRITE);
+            var _ = sendInVain(transport, WRITE);
             host.moveAddress();
             assertAborted();
             await("a probe and a reconnect").until(() -> host.accepted() >= connections + 2);
@@ -89,7 +89,7 @@ class LateCommandTest {
     @EnumSource
     void aResetAbortsEvenARelease(AnyClient client) {
         try (RedisTransport transport = client.connect(host.uri(), LONG)) {
-            var unused = sendInVain(transport, RELEASE);
+            var _ = sendInVain(transport, RELEASE);
             host.moveAddress();
             transport.reset();
             assertAborted();
@@ -117,7 +117,7 @@ class LateCommandTest {
             await("INCRBY and its PING to replace the script")
                     .until(() -> join(transport.evalsha(add, keys, args)).equals(List.of("0", "number")));
             host.vanish();
-            var unused = transport.evalsha(add, keys, args);
+            var _ = transport.evalsha(add, keys, args);
             await().until(() -> host.unanswered() > 0);
         }
         assertAborted();
@@ -127,7 +127,7 @@ class LateCommandTest {
     @EnumSource
     void closingAbortsARenewal(AnyClient client) {
         try (RedisTransport transport = client.connect(host.uri(), LONG)) {
-            var unused = sendInVain(transport, WRITE.asRenewal());
+            var _ = sendInVain(transport, WRITE.asRenewal());
         }
         assertAborted();
     }
@@ -150,7 +150,7 @@ class LateCommandTest {
         config.useSingleServer().setPingConnectionInterval(500);
         RedissonClient client = Redisson.create(config);
         try (RedisTransport transport = RedissonTransport.of(client, LONG)) {
-            var unused = sendInVain(transport, WRITE);
+            var _ = sendInVain(transport, WRITE);
             // No probe gets a reply, so the transport drops nothing.
             await().until(() -> host.aborted() == 1 && host.closedInOrder() > 0);
         } finally {
@@ -175,13 +175,13 @@ class LateCommandTest {
             assertThat(customized).hasValue(1);
             try (StatefulRedisConnection<String, String> own = client.connect()) {
                 host.vanish();
-                var unused = own.async().set("key", "value");
+                var _ = own.async().set("key", "value");
                 await().until(() -> host.unanswered() > 0);
             }
             await().until(() -> host.closedInOrder() > 0);
             assertThat(host.aborted()).isZero();
         } finally {
-            var unused = resources.shutdown();
+            var _ = resources.shutdown();
         }
     }
 }

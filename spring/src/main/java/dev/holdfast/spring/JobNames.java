@@ -22,6 +22,7 @@ final class JobNames {
      * @param method its class and name
      * @param job the object that it belongs to
      */
+    @SuppressWarnings("ReferenceEquality") // Two beans of one class can be equal.
     String of(String method, @Nullable Object job) {
         String own = null;
         int others = 0;

@@ -53,6 +53,7 @@ class MixedCallersRecipeTest {
     private static final String SEMAPHORE = "### Semaphores";
     private static final int LIMIT = 8;
 
+    @SuppressWarnings("InlineFormatString") // The template is too long to read inside a method.
     private static final String PROGRAM = """
             import dev.holdfast.Holdfast;
             import dev.holdfast.spring.LockTemplate;

@@ -31,6 +31,7 @@ public interface Wire {
         return proxy(CounterStore.class, store -> store, this);
     }
 
+    @SuppressWarnings("ReferenceEquality") // This implements the equals of a proxy.
     private static <T> T proxy(Class<T> type, Function<CounterStore, ?> part, Wire wire) {
         Object proxy = Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, args) -> {
             Function<CounterStore, ?> call = store -> call(method, part.apply(store), args);

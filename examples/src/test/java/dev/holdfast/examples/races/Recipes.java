@@ -22,6 +22,7 @@ final class Recipes {
 
     private static final Pattern IMPORT = Pattern.compile("(?m)^import .*");
 
+    @SuppressWarnings("InlineFormatString") // The template is too long to read inside a method.
     private static final String APPLICATION = """
             %s
             import dev.holdfast.Holdfast;

@@ -18,6 +18,7 @@ record GuardedTrail(Trail trail, String traceId) implements Trail {
 
     private static final System.Logger LOG = AsyncLog.of(GuardedTrail.class.getName());
 
+    @SuppressWarnings("ReferenceEquality") // NONE is a sentinel object.
     static Trail begin(LockTracer tracer, Subject subject) {
         try {
             Trail trail = tracer.begin(subject);

@@ -142,6 +142,7 @@ final class NameWatcher {
         return batch;
     }
 
+    @SuppressWarnings("ReferenceEquality") // The id is a token that has only an identity.
     private void replied(Object id) {
         mutex.lock();
         try {

@@ -41,7 +41,7 @@ final class Shutdown {
                 .filter(hold -> hold.acquirer.threadId == closerId || hold.acquirer.hasEnded())
                 .toList();
         // A whenLost() callback may be stopping work on another thread, under any lease of a MultiLease.
-        var unused = all(own, Hold::whenNotified).thenCompose(notified -> all(own, Hold::release));
+        var _ = all(own, Hold::whenNotified).thenCompose(notified -> all(own, Hold::release));
         Blocking.atMost(patience.compareTo(GRACE) < 0 ? patience : GRACE, all(holds, Hold::whenReleased));
     }
 

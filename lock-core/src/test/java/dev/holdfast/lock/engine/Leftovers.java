@@ -16,7 +16,7 @@ public final class Leftovers {
                     .toList());
             resource.close(EngineAccess.client(locks).shutdown);
             for (Hold hold : holds) {
-                var unused = hold.release();
+                var _ = hold.release();
             }
         }
         locks.close();

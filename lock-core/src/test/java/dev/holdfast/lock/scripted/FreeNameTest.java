@@ -51,7 +51,7 @@ class FreeNameTest extends Scripted {
     @Test
     void soIsAReleaseThatQueuedTheNextCaller() {
         LockLease lease = held(AUTOMATIC, 5);
-        var unused = acquire(AUTOMATIC);
+        var _ = acquire(AUTOMATIC);
         after(millis(100));
         lease.releaseAsync();
         Question yielded = store.next("yield");
@@ -124,7 +124,7 @@ class FreeNameTest extends Scripted {
 
     @Test
     void aWaiterNearTheFrontKeepsTheTransportsChecksRunning() {
-        var unused = acquire(AUTOMATIC);
+        var _ = acquire(AUTOMATIC);
         store.next("acquire").busy(1, LEASE);
         assertThat(store.client().holds(name -> true)).isFalse();
         after(millis(1100));

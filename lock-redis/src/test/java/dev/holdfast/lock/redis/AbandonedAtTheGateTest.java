@@ -35,7 +35,7 @@ class AbandonedAtTheGateTest extends GraceFixture {
         opened((AutoCloseable) () -> isBack.complete(true));
         stopClock();
         for (int i = 0; i < AcquisitionGate.SAMPLE; i++) {
-            var unused = locks.lock("order-" + i, LONG).acquireAsync().thenCompose(LockLease::releaseAsync);
+            var _ = locks.lock("order-" + i, LONG).acquireAsync().thenCompose(LockLease::releaseAsync);
         }
         until(() -> orders.get() == AcquisitionGate.SAMPLE);
         isDown = false;

@@ -18,8 +18,7 @@ class ClosedNodeTest {
     @ValueSource(booleans = {true, false})
     void itIsAbortedUnlessOnlyAReleaseIsInFlight(boolean release) {
         cluster.nodes.get(1).link.blackhole();
-        var unused =
-                cluster.transport.evalsha(release ? WRITE.asUpkeep() : WRITE, List.of(FakeCluster.keyOf(1)), List.of());
+        var _ = cluster.transport.evalsha(release ? WRITE.asUpkeep() : WRITE, List.of(FakeCluster.keyOf(1)), List.of());
         cluster.advance(5000);
         cluster.transport.close();
         assertThat(cluster.network.aborts()).isEqualTo(release ? 0 : 1);

@@ -205,7 +205,7 @@ class ClusterTransportTest {
     @Test
     void aClientWithIdBlocksKeepsProbingItsConnection() {
         Script lease = Script.of("ids", "return {}").needing(Script.Need.CLONE_DETECTION);
-        var unused = cluster.transport.evalsha(lease, List.of(FakeCluster.keyOf(0)), List.of());
+        var _ = cluster.transport.evalsha(lease, List.of(FakeCluster.keyOf(0)), List.of());
         cluster.advance(60_000);
         for (int i = 0; i < 20; i++) {
             int before = first.commands;

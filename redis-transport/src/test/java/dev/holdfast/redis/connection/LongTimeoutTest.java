@@ -62,7 +62,7 @@ class LongTimeoutTest {
 
     @Test
     void aWaitForReplicasIsNoSilence() {
-        var unused = connection.command(List.of("WAIT", "1", "10000"));
+        var _ = connection.command(List.of("WAIT", "1", "10000"));
         time.advance(Duration.ofSeconds(12));
         assertThat(probes).isEmpty();
         time.advance(Duration.ofSeconds(2));
@@ -107,7 +107,7 @@ class LongTimeoutTest {
         assertThat(first).isCompletedExceptionally();
         connection.sent.clear();
         CompletionStage<?> retry = connection.command(CALL);
-        var unused = connection.command(List.of("CLUSTER", "NODES"), true);
+        var _ = connection.command(List.of("CLUSTER", "NODES"), true);
         passWithAnsweredProbes(20);
         connection.reply();
         assertThat(retry).isCompleted();
@@ -116,7 +116,7 @@ class LongTimeoutTest {
     @ParameterizedTest
     @ValueSource(strings = {"PING", "CLUSTER"})
     void withoutATransferAnyCheckFindsADeadConnection(String check) {
-        var unused = connection.command(List.of(check), true);
+        var _ = connection.command(List.of(check), true);
         passWithAnsweredProbes(4);
         assertThat(connection.dropped).isTrue();
     }
@@ -124,7 +124,7 @@ class LongTimeoutTest {
     @ParameterizedTest
     @ValueSource(strings = {"EVALSHA", "HELLO"})
     void aRenewalOrItsRoleCheckBehindALargeRequestFindsADeadConnection(String command) {
-        var unused = connection.command(LARGE);
+        var _ = connection.command(LARGE);
         passWithAnsweredProbes(10);
         connection
                 .pending
@@ -140,7 +140,7 @@ class LongTimeoutTest {
     @ValueSource(booleans = {true, false})
     void aRenewalBehindASlowTransferIsCutOffOnlyOnce(boolean upload) {
         List<String> transfer = upload ? LARGE : CALL;
-        var unused = connection.command(transfer);
+        var _ = connection.command(transfer);
         CompletionStage<?> renewal = connection.command(List.of("EVALSHA"), true);
         passWithAnsweredProbes(4);
         assertThat(renewal).isCompletedExceptionally();
@@ -155,7 +155,7 @@ class LongTimeoutTest {
 
     @Test
     void onlyTheOldestRequestDefersTheProbe() {
-        var unused = connection.command(LARGE);
+        var _ = connection.command(LARGE);
         connection.reply();
         List<CompletionStage<?>> calls = List.of(connection.command(CALL), connection.command(LARGE));
         passWithAnsweredProbes(4);
@@ -164,7 +164,7 @@ class LongTimeoutTest {
 
     @Test
     void earlyProbesResumeOneTimeoutAfterADrop() {
-        var unused = connection.command(CALL);
+        var _ = connection.command(CALL);
         passWithAnsweredProbes(4);
         assertThat(connection.dropped).isTrue();
         time.advance(Duration.ofSeconds(30));

@@ -175,7 +175,7 @@ class OverlappingAttemptsTest {
         }
 
         private void send() {
-            var unused = connection.write(List.of("EVALSHA"), true);
+            var _ = connection.write(List.of("EVALSHA"), true);
         }
 
         void vanish(boolean closes) {
@@ -263,7 +263,7 @@ class OverlappingAttemptsTest {
             }
 
             private void reconnect() {
-                var unused = connect().whenComplete((reached, failure) -> {
+                var _ = connect().whenComplete((reached, failure) -> {
                     if (!open.contains(this)) return;
                     if (failure != null) {
                         reconnect();

@@ -126,7 +126,7 @@ class IdleClientTest {
         var first = client.grant();
         assertServedBy(group.old, client.renew(), 3000);
         assertThat(Stages.failure(first)).isInstanceOf(BackendUnavailableException.class);
-        var unused = client.grant();
+        var _ = client.grant();
         group.advance(1500);
         assertThat(group.old.executed).extracting(Execution::what).containsExactly("renew", "grant");
     }
@@ -181,7 +181,7 @@ class IdleClientTest {
     void connectionsThatWereDroppedWhileIdleAreNotTakenForSilentSentinels() {
         client.toSentinels.forEach(Link::forgetConnections);
         group.promote(0, 1, 2);
-        var unused = client.grant();
+        var _ = client.grant();
         group.advance(5000);
         assertThat(group.old.executed).isEmpty();
         assertServedBy(group.next, client.grant(), 5);
@@ -204,7 +204,7 @@ class IdleClientTest {
         client.toSentinels.forEach(Link::heal);
         group.promote(0, 1, 2);
         client.process.pause(Duration.ofSeconds(5));
-        var unused = client.grant();
+        var _ = client.grant();
         group.advance(100);
         assertThat(group.old.executed).hasSize(1);
     }
@@ -374,7 +374,7 @@ class IdleClientTest {
                 .needing(Script.Need.PUB_SUB)
                 .allowOom()
                 .asReading();
-        var unused = client.transport.evalsha(query, List.of(), List.of("query"));
+        var _ = client.transport.evalsha(query, List.of(), List.of("query"));
         group.advance(4000);
         assertThat(polls()).isGreaterThan(5);
     }
@@ -394,7 +394,7 @@ class IdleClientTest {
                     Client each = clients.get(i);
                     if (random.nextInt(5 + 20 * i) != 0) continue;
                     each.holds = random.nextInt(5) == 0;
-                    var unused = random.nextBoolean() ? each.grant() : each.renew();
+                    var _ = random.nextBoolean() ? each.grant() : each.renew();
                 }
                 group.advance(100);
             }

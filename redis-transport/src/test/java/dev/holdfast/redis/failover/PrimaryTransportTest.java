@@ -55,7 +55,7 @@ class PrimaryTransportTest {
     void aRefusedPasswordIsNamedWhileItKeepsTheClientFromThePrimary() {
         group.sentinels.forEach(sentinel -> sentinel.refusesPassword = true);
         group.old.isReadOnly = true;
-        var unused = client.grant();
+        var _ = client.grant();
         group.advance(2000);
         assertThat(failure(client.grant()))
                 .hasMessageStartingWith("cannot reach the primary: a Sentinel refused the password");

@@ -88,7 +88,7 @@ class FlushBatchingTest {
     void aDeferredCommandIsWrittenBeforeTheSocketCloses() {
         whileBlocked(() -> {
             increment(2);
-            var unused = channel.join().close();
+            var _ = channel.join().close();
             queueOtherWork();
         });
 

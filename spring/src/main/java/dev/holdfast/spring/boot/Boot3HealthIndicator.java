@@ -37,6 +37,7 @@ final class Boot3HealthIndicator implements FactoryBean<Object> {
         return Proxy.newProxyInstance(indicator.getClassLoader(), new Class<?>[] {indicator}, this::invoke);
     }
 
+    @SuppressWarnings("ReferenceEquality") // This implements the equals of a proxy.
     private @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
         if (method.isDefault()) return InvocationHandler.invokeDefault(proxy, method, arguments);
         if (method.getName().equals("health")) return health();

@@ -20,7 +20,7 @@ final class EmptyProperties implements ConfigurationPropertiesBindHandlerAdvisor
     @Override
     public BindHandler apply(BindHandler parent) {
         return new AbstractBindHandler(parent) {
-            /** The superclass does not forward this call, and the handler binds the application's properties too. */
+            // The superclass does not forward this call, and the handler binds the application's properties too.
             @Override
             public Object onCreate(
                     ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {

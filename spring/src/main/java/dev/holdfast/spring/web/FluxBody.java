@@ -121,7 +121,7 @@ record FluxBody(Fingerprint fingerprint, ServerWebExchange exchange) {
             }
         };
         return new ServerWebExchangeDecorator(exchange.mutate().request(request).build()) {
-            /** The original exchange would parse the body that was consumed. */
+            // The original exchange would parse the body that was consumed.
             @Override
             public Mono<MultiValueMap<String, String>> getFormData() {
                 return new DefaultServerWebExchange(

@@ -1088,7 +1088,7 @@ class Shop {
             @ResponseBody
             DeferredResult<String> deferred(@PathVariable("name") String name, @RequestParam("timeout") long timeout) {
                 DeferredResult<String> result = new DeferredResult<>(timeout);
-                var unused = late(name).whenComplete((value, failure) -> {
+                var _ = late(name).whenComplete((value, failure) -> {
                     if (failure == null) result.setResult(value);
                     else result.setErrorResult(failure);
                 });

@@ -234,8 +234,9 @@ final class Deployment implements Testbed {
         connect(new LocalApplication(group.uri()), group.uri());
         return begun -> {
             LocalRedis primary = group.primary();
-            List<LocalRedis> replicas =
-                    group.servers().stream().filter(each -> each != primary).toList();
+            List<LocalRedis> replicas = group.servers().stream()
+                    .filter(each -> !each.equals(primary))
+                    .toList();
             switch (event) {
                 case SENTINEL_HANG -> failAheadOfReplicas(primary, replicas, () -> group.freeze(primary));
                 case SENTINEL_KILL, SENTINEL_LAG -> {

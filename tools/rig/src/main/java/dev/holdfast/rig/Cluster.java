@@ -152,7 +152,7 @@ public class Cluster<S extends LocalRedis> implements AutoCloseable {
 
     /** Waits until another server than this one has the slot and serves it, and returns that server. */
     public S awaitFailoverFrom(S old, int slot) {
-        Await.until("a replica to take over", () -> primaryOf(slot) != old);
+        Await.until("a replica to take over", () -> !primaryOf(slot).equals(old));
         S promoted = primaryOf(slot);
         Await.until(
                 "the new primary to serve its slots",
@@ -186,7 +186,7 @@ public class Cluster<S extends LocalRedis> implements AutoCloseable {
      */
     public void remove(S server) {
         for (S other : servers)
-            if (other != server && !silent.contains(other)) ok(other, "CLUSTER", "FORGET", id(server));
+            if (!other.equals(server) && !silent.contains(other)) ok(other, "CLUSTER", "FORGET", id(server));
         silent.add(server);
         awaitHealthy();
     }
@@ -210,7 +210,7 @@ public class Cluster<S extends LocalRedis> implements AutoCloseable {
     /** Migrates a slot and its keys, one by one, while it is in use. */
     public void moveSlot(int slot, S to) {
         S from = primaryOf(slot);
-        if (from == to) return;
+        if (from.equals(to)) return;
         beginMove(slot, to);
         moveKeys(slot, to);
         endMove(slot, from, to);
@@ -251,7 +251,7 @@ public class Cluster<S extends LocalRedis> implements AutoCloseable {
     /** Ends the migration: the slot belongs to the new owner. */
     public void endMove(int slot, S from, S to) {
         List<S> notified = new ArrayList<>(List.of(to, from));
-        for (S other : primaries()) if (other != to && other != from) notified.add(other);
+        for (S other : primaries()) if (!other.equals(to) && !other.equals(from)) notified.add(other);
         for (S each : notified) ok(each, "CLUSTER", "SETSLOT", Integer.toString(slot), "NODE", id(to));
     }
 

@@ -119,7 +119,7 @@ public class Sentinels<S extends LocalRedis> implements AutoCloseable {
         List<S> announced = new CopyOnWriteArrayList<>();
         Await.until(
                 "the Sentinels to announce another primary",
-                () -> servers.stream().anyMatch(each -> each != old && isAnnounced(each) && announced.add(each)));
+                () -> servers.stream().anyMatch(each -> !each.equals(old) && isAnnounced(each) && announced.add(each)));
         return announced.get(0);
     }
 
@@ -138,7 +138,7 @@ public class Sentinels<S extends LocalRedis> implements AutoCloseable {
     private boolean isHealthy() {
         S primary = primary();
         for (S each : servers) {
-            if (each == primary || !isAwake(each)) continue;
+            if (each.equals(primary) || !isAwake(each)) continue;
             List<String> role = each.command("ROLE").lines().toList();
             if (!role.get(0).equals("slave") || !role.get(2).equals(Integer.toString(primary.port()))) return false;
             if (!role.get(3).equals("connected")) return false;

@@ -142,7 +142,7 @@ class JobOutagesTest {
         for (int minute = 0; minute < 270; minute++) {
             if (minute % 15 == 1 && nodes.size() < 4) {
                 Node node = new Node();
-                var unused = HourlyReport.schedule(redis.anotherProcess().locks(), exports, node);
+                var _ = HourlyReport.schedule(redis.anotherProcess().locks(), exports, node);
                 node.shutdown();
                 assertThat(node.periodMinutes).isEqualTo(1);
                 nodes.add(node);

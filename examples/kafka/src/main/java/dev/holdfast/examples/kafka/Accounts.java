@@ -53,8 +53,7 @@ public final class Accounts implements AutoCloseable {
     public Accounts(Holdfast holdfast, DataSource database) {
         this.holdfast = holdfast;
         this.database = database;
-        var unused =
-                sweeper.scheduleWithFixedDelay(() -> streams.forEach(this::sweep), 500, 500, TimeUnit.MILLISECONDS);
+        var _ = sweeper.scheduleWithFixedDelay(() -> streams.forEach(this::sweep), 500, 500, TimeUnit.MILLISECONDS);
     }
 
     /**

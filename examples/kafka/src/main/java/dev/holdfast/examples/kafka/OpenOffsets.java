@@ -13,7 +13,7 @@ final class OpenOffsets {
 
     /** Runs {@code commit}, on any thread, when this record and all before it are done. */
     void add(ConsumerRecord<?, ?> read, CompletableFuture<Void> done, Runnable commit) {
-        var unused = last.compute(
+        var _ = last.compute(
                 new TopicPartition(read.topic(), read.partition()),
                 (partition, before) -> before == null ? done.thenRun(commit) : before.runAfterBoth(done, commit));
     }

@@ -72,16 +72,16 @@ public final class Client {
     }
 
     private void follow(Order order) {
-        if (order instanceof Order.Begin begin) {
-            history.begin(begin.origin());
-            own.forEach(Thread::start);
-            naive.forEach(Thread::start);
-        } else if (order instanceof Order.Cling cling) {
-            clinging.set(cling.now());
-        } else if (order instanceof Order.Written written) {
-            Objects.requireNonNull(writes.get(written.who())).release();
-        } else {
-            new Thread(this::end).start();
+        switch (order) {
+            case Order.Begin(long origin) -> {
+                history.begin(origin);
+                own.forEach(Thread::start);
+                naive.forEach(Thread::start);
+            }
+            case Order.Cling(boolean now) -> clinging.set(now);
+            case Order.Written(String who) ->
+                Objects.requireNonNull(writes.get(who)).release();
+            case Order.End() -> new Thread(this::end).start();
         }
     }
 
