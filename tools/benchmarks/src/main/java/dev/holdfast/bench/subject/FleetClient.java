@@ -106,7 +106,7 @@ public interface FleetClient {
 
     private static FleetClient of(RedissonClient client, boolean fair) {
         return new FleetClient() {
-            /** Stands in for a thread id; the client's own id makes the owner unique. */
+            // Stands in for a thread id; the client's own id makes the owner unique.
             private static final long OWNER = 1;
 
             private volatile boolean sized;
