@@ -20,6 +20,7 @@ import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.QuarkusTestProfile;
 import io.quarkus.test.junit.TestProfile;
 import io.quarkus.vertx.core.runtime.context.VertxContextSafetyToggle;
+import io.smallrye.common.vertx.ContextLocals;
 import io.smallrye.common.vertx.VertxContext;
 import io.smallrye.mutiny.Uni;
 import io.smallrye.mutiny.subscription.Cancellable;
@@ -63,13 +64,17 @@ class MutinyLocksTest {
 
     @Test
     void eachSubscriptionGivesTheWorkItsOwnSafeContext() throws Exception {
-        caller.putLocal("session", "open");
+        asCaller(() -> {
+            ContextLocals.put("session", "open");
+            return null;
+        });
         Uni<Context> call =
                 MutinyLocks.withLock(lock, WAIT, lease -> Uni.createFrom().item(Vertx.currentContext()));
         Context own = outcomeOf(call).item();
         assertNotNull(own);
         assertNotSame(caller, own);
-        assertNull(own.getLocal("session"));
+        assertEquals("open", sessionOf(caller));
+        assertNull(sessionOf(own));
         assertTrue(VertxContextSafetyToggle.isExplicitlyMarkedAsSafe(own));
         assertNotSame(own, outcomeOf(call).item());
     }
@@ -138,8 +143,16 @@ class MutinyLocksTest {
                 .subscribeAsCompletionStage()));
     }
 
+    private static String sessionOf(Context context) throws Exception {
+        return on(context, () -> ContextLocals.<String>get("session").orElse(null));
+    }
+
     private <T> T asCaller(Supplier<T> action) throws Exception {
-        return await(CompletableFuture.supplyAsync(action, task -> caller.runOnContext(unused -> task.run())));
+        return on(caller, action);
+    }
+
+    private static <T> T on(Context context, Supplier<T> action) throws Exception {
+        return await(CompletableFuture.supplyAsync(action, task -> context.runOnContext(unused -> task.run())));
     }
 
     private static <T> T await(CompletableFuture<T> future) throws Exception {
