@@ -169,6 +169,7 @@ final class Plot {
         return add("<text x='%.1f' y='%.1f' text-anchor='%s'>%s</text>", x, y, anchor, safe);
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // The annotation is not a dependency of this project.
     private Plot add(String shape, Object... values) {
         shapes.append(String.format(Locale.ROOT, shape, values)).append('\n');
         return this;
