@@ -50,10 +50,9 @@ class KotlinBlocksTest {
     private fun errors(pages: Map<String, String>): List<String> {
         val blocks = pages.flatMap { (page, text) -> sources(text).map { page to it } }
         assertThat(blocks).isNotEmpty()
-        val files =
-            blocks.mapIndexed { index, (_, source) ->
-                folder.resolve("Block$index.kt").apply { writeText("package block$index; $source") }.path
-            }
+        val files = blocks.mapIndexed { index, (_, source) ->
+            folder.resolve("Block$index.kt").apply { writeText("package block$index; $source") }.path
+        }
         val output = ByteArrayOutputStream()
         val exit = K2JVMCompiler().exec(PrintStream(output, true), *(options() + files).toTypedArray())
         val errors =
