@@ -73,7 +73,7 @@ class KotlinBlocksTest {
             .toList()
 
     private fun options() =
-        listOf("-no-stdlib", "-no-reflect", "-Xdisable-default-scripting-plugin", "-jvm-target", "17") +
+        listOf("-no-stdlib", "-no-reflect", "-Xdisable-default-scripting-plugin", "-jvm-target", "25") +
             listOf("-classpath", System.getProperty("java.class.path"), "-d", folder.resolve("classes").path)
 
     private companion object {
