@@ -48,8 +48,6 @@ final class Interruption {
             return false;
         } catch (IllegalStateException shuttingDown) {
             return true;
-        } catch (SecurityException unknown) {
-            return false;
         }
     }
 }
