@@ -51,6 +51,8 @@ public class Sentinels<S extends LocalRedis> implements AutoCloseable {
                 sentinel.command("SENTINEL", "DEBUG", "info-period", "500", "publish-period", "200");
             }
             awaitHealthy();
+            // A Sentinel counts a peer before it has connected to it. Redisson ignores such peers, and may refuse to start.
+            Await.until("the Sentinels to connect to each other", this::areConnected);
         } catch (Throwable e) {
             close();
             throw e;
@@ -144,6 +146,12 @@ public class Sentinels<S extends LocalRedis> implements AutoCloseable {
             if (!role.get(3).equals("connected")) return false;
         }
         return sentinels.stream().allMatch(each -> !isAwake(each) || (calls(each, primary) && isInformed(each)));
+    }
+
+    private boolean areConnected() {
+        return sentinels.stream()
+                .map(each -> each.command("SENTINEL", "SENTINELS", name))
+                .noneMatch(peers -> peers.contains("disconnected") || peers.contains("s_down"));
     }
 
     private boolean isInformed(S sentinel) {
