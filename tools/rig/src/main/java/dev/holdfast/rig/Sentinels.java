@@ -51,7 +51,7 @@ public class Sentinels<S extends LocalRedis> implements AutoCloseable {
                 sentinel.command("SENTINEL", "DEBUG", "info-period", "500", "publish-period", "200");
             }
             awaitHealthy();
-            // A Sentinel counts a peer before it has connected to it. Redisson ignores such peers, and may refuse to start.
+            // A Sentinel counts a peer before it has connected to it. Redisson ignores such peers.
             Await.until("the Sentinels to connect to each other", this::areConnected);
         } catch (Throwable e) {
             close();
