@@ -20,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
-import jdk.jfr.consumer.RecordedFrame;
 import jdk.jfr.consumer.RecordingFile;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -111,21 +110,12 @@ class VirtualThreadsTest {
         return pinned(file);
     }
 
+    /** The library waits only by parking. Other pins come from the JVM, as when two threads load the same class. */
     private static List<RecordedEvent> pinned(Path file) throws IOException {
         assertThat(Files.size(file)).isPositive();
         return RecordingFile.readAllEvents(file).stream()
                 .filter(event -> event.getEventType().getName().equals("jdk.VirtualThreadPinned"))
-                .filter(event -> !isFirstUseOfAClass(event))
+                .filter(event -> event.getString("blockingOperation").equals("LockSupport.park"))
                 .toList();
-    }
-
-    /** The JVM pins any thread that loads, links or initializes a class, or waits for that. It happens once for each class. */
-    private static boolean isFirstUseOfAClass(RecordedEvent pinned) {
-        return pinned.getString("pinnedReason").contains("initialization")
-                || pinned.getStackTrace().getFrames().stream()
-                        .map(RecordedFrame::getMethod)
-                        .anyMatch(method -> method.getName().equals("loadClass")
-                                || method.getName().equals("<clinit>")
-                                || method.getType().getName().equals("java.lang.invoke.MethodHandleNatives"));
     }
 }
