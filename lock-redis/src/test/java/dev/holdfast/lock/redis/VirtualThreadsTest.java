@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Ten thousand virtual threads use one name: none pins its carrier thread, and none needs another thread of the
+ * Ten thousand virtual threads use one name: none parks while it is pinned, and none needs another thread of the
  * library.
  */
 @Timeout(180)
