@@ -25,6 +25,12 @@ import org.jspecify.annotations.Nullable;
  * allowed, the two may assign different names to {@value NameTagger#OTHER}, unless both get the same {@linkplain
  * NameTagger#capped capped} tagger.
  *
+ * <p><b>The OpenTelemetry Java agent</b> creates a span for each of Holdfast's Redis commands, with or without this
+ * class. Concurrent calls are sent together, so a request's trace can lack its own lock command, and show those of
+ * other requests. Renewals can join the trace of a request that has ended. While a client holds a lock, its background
+ * commands start about 40 traces a minute, plus 120 for each Sentinel in the URI. The {@code SUBSCRIBE} span contains
+ * the full client id, with which anybody who has access to Redis can release that client's locks.
+ *
  * <p><b>Trace ids.</b> Only the tracer behind the registry knows them. With Micrometer Tracing:
  *
  * <pre>{@code
