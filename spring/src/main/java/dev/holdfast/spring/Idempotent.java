@@ -46,6 +46,8 @@ import java.lang.annotation.Target;
  *
  * <ul>
  *   <li>If the first commit was rejected for a constraint, a conflict or a lost lock, a retry runs the method.
+ *   <li>With {@link Locked} and {@link OnBusy#THROW}, a busy lock causes 409 too, but without {@code Retry-After}. If the request has
+ *       written nothing yet, nothing is stored, and the client can retry with the same key.
  *   <li>If the commit failed in any other way, or a callback threw after it, a retry gets the same error response, without
  *       {@code Retry-After}.
  *   <li>If the method returned, but its response could not be written, a retry gets the error's status.
@@ -75,6 +77,9 @@ import java.lang.annotation.Target;
  * subscribes to it.
  *
  * <h2>Limitations</h2>
+ *
+ * <p>A key has 1 to 255 ASCII characters. Do not use spaces in it. A retry must send the same JSON body byte for byte, so a body with
+ * other spacing gets 422.
  *
  * <p>The body may have up to 10 MiB. Multipart uploads are subject only to Spring's limits, unless the upload is the
  * {@code @RequestBody}, as with {@code Flux<PartEvent>}.
