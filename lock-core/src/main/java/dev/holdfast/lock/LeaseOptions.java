@@ -73,6 +73,10 @@ public final class LeaseOptions {
      *
      * <p>A short duration frees the name of a crashed holder sooner; a long one survives longer pauses and outages.
      *
+     * <p>An acquisition returns a lease of this duration, less the request's round trip. In three cases only half of the duration
+     * is certain to remain: after a hand-over inside the JVM, for a {@linkplain #withRetention retained} lock, and for the locks
+     * that a {@link MultiLock} acquired before it had to wait.
+     *
      * @param duration from {@link #MIN_DURATION} to {@link #MAX_DURATION}, and longer than the timeout of the
      *     durability if there is one
      * @return the changed options

@@ -22,6 +22,12 @@ import org.jspecify.annotations.Nullable;
  * leadership that begins and ends between two polls is not reported. While the store cannot be reached, the last answer
  * remains, polling continues, and a warning is logged once a minute.
  *
+ * <pre>{@code
+ * LeaderObserver observer = LeaderObserver.builder(LeaderSource.of(holdfast.inspector(), "dispatcher"))
+ *         .onChange(leader -> System.out.println("the leader is now " + leader))
+ *         .start(); // close it at shutdown
+ * }</pre>
+ *
  * <p>An observation is always outdated: never use it to act as the leader, or to conclude that nobody else does.
  *
  * <p>Thread-safe. Close the observer to stop polling.

@@ -13,6 +13,12 @@ import java.util.concurrent.CompletionStage;
  * this interface for resources that have such a step of their own behind the gate, such as a server that handles one
  * request for a resource at a time.
  *
+ * <p>For data in Redis, call {@code RedisFenceGate.over(holdfast.transport()).run(resource, token, commands)}. If the data is in
+ * another Redis than the lock, open a second {@code Holdfast} on that server, and pass its {@code transport()}.
+ *
+ * <p>For a resource that only one JVM writes to, create one {@code new InMemoryFenceGate()}, and make each write inside its
+ * {@code run(resource, token, action)}.
+ *
  * <p>Safe for use by many threads.
  */
 public interface FenceGate {
