@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the recipe "Releasing by hand" of docs/features/async.md as printed. */
+/** Runs the recipe examples/recipes/MultiLocks.java. */
 @Timeout(120)
 @Tag("long")
 class MultiLockRecipeTest {
@@ -60,11 +60,8 @@ class MultiLockRecipeTest {
 
     @BeforeAll
     static void compile(@TempDir Path classes) throws IOException {
-        String page = Files.readString(Path.of("../docs/features/async.md"));
-        List<ManualCompiler.Source> sources = ManualCompiler.classesOf(page).stream()
-                .filter(source -> source.name().equals("MultiLocks"))
-                .toList();
-        recipe = ManualCompiler.load(classes, sources);
+        String code = Files.readString(Path.of("../examples/recipes/MultiLocks.java"));
+        recipe = ManualCompiler.load(classes, "MultiLocks", code);
     }
 
     @AfterAll

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The quorum of {@code docs/integrations/clients.md} as printed, but with a shorter wait until new servers vote. */
+/** The recipe {@code examples/recipes/JedisQuorum.java}, but with a shorter wait until new servers vote. */
 @Tag("long")
 @Timeout(180)
 final class JedisQuorumRecipeTest {
@@ -71,9 +71,7 @@ final class JedisQuorumRecipeTest {
     }
 
     private URLClassLoader compile() throws IOException {
-        String page = Files.readString(Path.of("../../docs/integrations/clients.md"));
-        int type = page.indexOf("class JedisQuorum");
-        String code = page.substring(page.lastIndexOf("```java\n", type) + 8, page.indexOf("```", type))
+        String code = Files.readString(Path.of("../../examples/recipes/JedisQuorum.java"))
                 .replace(".build()", ".longestLease(java.time.Duration.parse(\"" + LEASE + "\")).build()");
         return ManualCompiler.load(classes, "JedisQuorum", code);
     }
