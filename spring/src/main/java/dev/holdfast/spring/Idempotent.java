@@ -46,8 +46,6 @@ import java.lang.annotation.Target;
  *
  * <ul>
  *   <li>If the first commit was rejected for a constraint, a conflict or a lost lock, a retry runs the method.
- *   <li>With {@link Locked} and {@link OnBusy#THROW}, a busy lock causes 409 too, but without {@code Retry-After}. If the request has
- *       written nothing yet, nothing is stored, and the client can retry with the same key.
  *   <li>If the commit failed in any other way, or a callback threw after it, a retry gets the same error response, without
  *       {@code Retry-After}.
  *   <li>If the method returned, but its response could not be written, a retry gets the error's status.
@@ -58,6 +56,8 @@ import java.lang.annotation.Target;
  *   <li>Holdfast does not see the reactive commits of a frozen proxy ({@code setFrozen(true)}), or of a proxy that is wrapped in a second
  *       proxy. Nor does it see the blocking commits of a transaction manager that is a lazy bean of a parent context. After such a write,
  *       return an error response instead of throwing. Otherwise the client's retry repeats the write.
+ *   <li>With {@link Locked} and {@link OnBusy#THROW}, a busy lock causes 409, but without {@code Retry-After}. If the request has
+ *       written nothing yet, nothing is stored, and the client can retry with the same key.
  * </ul>
  *
  * <h2>What runs on a replay</h2>

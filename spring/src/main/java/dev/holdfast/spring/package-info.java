@@ -18,6 +18,8 @@
  *   <li>An interface's annotation also acts twice if one bean calls another bean that implements the same interface. With a decorator,
  *       move the annotation from the interface to one class that every call passes through. With Feign, replace the fallback bean with a
  *       {@code FallbackFactory} that creates the fallback with {@code new}.
+ *   <li>If two interfaces annotate the same method with different names, <b>only one annotation acts</b>, without a warning. For locks,
+ *       annotate the implementation, and list both names in {@link dev.holdfast.spring.Locked#all()}.
  *   <li>Inherited and generic methods are guarded too. But if the return type is a type variable that the bean's class does not bind, a
  *       returned {@code Mono} or {@code Flux} runs after the release, with a warning.
  *   <li>An annotation on a generic interface can miss a method that the bean inherits from an unrelated generic class. That happens if
