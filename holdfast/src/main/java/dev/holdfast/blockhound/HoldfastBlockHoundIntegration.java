@@ -9,6 +9,8 @@ import reactor.blockhound.integration.BlockHoundIntegration;
  * for a mutex. Waits for Redis or for a lease are still reported.
  *
  * <p>An allowance covers everything that a method calls, so list no method that runs the application's continuations.
+ *
+ * <p>On the module path, {@code BlockHound.install()} throws {@code IllegalAccessError}, as it does with Netty 4.2 alone.
  */
 public final class HoldfastBlockHoundIntegration implements BlockHoundIntegration {
 
