@@ -83,6 +83,9 @@ public final class RunOnce {
      * 3 s, and skips the run as soon as another node holds the lock or has taken it meanwhile. With a grace period that you set,
      * it skips the run in the same cases, when that period ends.
      *
+     * <p>To notice a write that a fence gate has rejected, catch {@link LeaseLostException} as well as
+     * {@code StaleTokenException}. After a loss, the first replaces the second.
+     *
      * @param <T> the type of the result
      * @param <X> the checked exception that the task may throw
      * @param task runs on this thread
