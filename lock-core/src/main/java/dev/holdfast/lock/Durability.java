@@ -59,8 +59,8 @@ public record Durability(Copies copies, Duration timeout) {
 
     /**
      * Requires that the server, and this many replicas, have synced the grant to their append-only files (Redis command
-     * {@code WAITAOF}, from Redis 7.2 on). Servers with {@code appendfsync everysec} sync once a second, so allow for
-     * more than a second.
+     * {@code WAITAOF}, from Redis 7.2 on). Servers with {@code appendfsync everysec} sync once a second, so choose a
+     * timeout of 2 s or more.
      *
      * @param replicas from 0 to 100; with 0 the grant survives a power failure of the server, but not the loss of its
      *     disk
