@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * The options of meters: how names are grouped, and which tags and histogram buckets there are. Immutable.
  *
  * <p>By default, a process has about 100 Prometheus series for each scheduled job and each group of locks or
- * semaphores, 30 for each group of atomic counters, and 16 for each Lua script that it has run.
+ * semaphores, 30 for each group of atomic counters, and 16 for each Lua script that it has run. Each feature runs
+ * several scripts, so they can double the total.
  */
 @SuppressWarnings("exports") // whoever has a registry reads its module
 public final class MeterOptions {

@@ -11,9 +11,6 @@
  * <p>All meters are listed in {@code docs/operate/monitoring.md}, whose tables are generated from {@link
  * dev.holdfast.lock.micrometer.LockMeter}. Names of locks never become tags. A {@link
  * dev.holdfast.lock.micrometer.NameTagger} maps them to groups, and the number of groups is limited.
- *
- * <p>In Prometheus, the series of a counter ends in {@code _total}, and those of a timer in {@code _count}, {@code
- * _sum}, {@code _max} and {@code _bucket}.
  */
 @NullMarked
 package dev.holdfast.lock.micrometer;
