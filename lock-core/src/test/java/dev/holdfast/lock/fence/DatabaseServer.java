@@ -29,18 +29,20 @@ abstract class DatabaseServer implements AutoCloseable {
         this.server = server;
     }
 
-    /** Waits until it answers. */
+    /** Waits until it accepts a connection. If it exits or takes over two minutes, closes it and throws the driver's last error. */
     final void await() throws IOException, InterruptedException {
-        while (!accepts())
-            if (server.waitFor(20, TimeUnit.MILLISECONDS)) throw new IOException("the server ended at once: " + url);
-    }
-
-    private boolean accepts() {
-        try {
-            connect().close();
-            return true;
-        } catch (SQLException e) {
-            return false;
+        long start = System.nanoTime();
+        while (true) {
+            try {
+                connect().close();
+                return;
+            } catch (SQLException e) {
+                if (server.waitFor(20, TimeUnit.MILLISECONDS)
+                        || System.nanoTime() - start > TimeUnit.MINUTES.toNanos(2)) {
+                    close();
+                    throw new IOException("cannot connect to " + url, e);
+                }
+            }
         }
     }
 

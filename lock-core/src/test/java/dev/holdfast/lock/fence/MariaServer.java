@@ -13,7 +13,7 @@ final class MariaServer extends DatabaseServer {
     private static final List<Path> USUAL = List.of(Path.of("/usr/sbin"), Path.of("/usr/bin"));
 
     private MariaServer(Path data, int port, Process server) {
-        super(data, "jdbc:mariadb://127.0.0.1:" + port + "/mysql?user=root", server);
+        super(data, "jdbc:mariadb://127.0.0.1:" + port + "/mysql?user=root&sslMode=disable", server);
     }
 
     /** Starts it; empty if none is installed. */
