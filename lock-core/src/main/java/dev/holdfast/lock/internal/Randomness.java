@@ -1,7 +1,6 @@
 package dev.holdfast.lock.internal;
 
 import dev.holdfast.lock.spi.TimeSource;
-import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.random.RandomGenerator;
@@ -25,7 +24,7 @@ public final class Randomness {
 
     /** {@return a thread-safe generator for numbers that no other process may draw, not even a clone of this one} */
     public static RandomGenerator secure(TimeSource time) {
-        return time instanceof Seeded seeded ? seeded.random() : new SecureRandom();
+        return time instanceof Seeded seeded ? seeded.random() : SystemRandom.INSTANCE;
     }
 
     /** {@return 128 random bits: client ids never collide, and cannot be guessed} */

@@ -2,10 +2,10 @@ package dev.holdfast.lock.introspect;
 
 import dev.holdfast.lock.Subject;
 import dev.holdfast.lock.inspect.Origin;
+import dev.holdfast.lock.internal.SystemRandom;
 import dev.holdfast.lock.spi.OwnerId;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -118,7 +118,7 @@ public record ClientReport(ProcessInfo process, List<HoldReport> held, List<Wait
      */
     record ProcessInfo(String jvm, String host, long pid, String application) {
 
-        private static final String JVM = Long.toHexString(new SecureRandom().nextLong());
+        private static final String JVM = Long.toHexString(SystemRandom.INSTANCE.nextLong());
 
         /** This process. The first call may block to look up the host's name. */
         static ProcessInfo here(String application) {
