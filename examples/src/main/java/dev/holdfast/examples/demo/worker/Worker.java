@@ -37,7 +37,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /**
- * The program of a worker JVM. Its threads share one client of Redis, request orders, and process each under the lock of its
+ * The program of a worker JVM. Its virtual threads share one client of Redis, request orders, and process each under the lock of its
  * account. The coordinator starts it, and is told every step.
  */
 public final class Worker implements LockListener {
@@ -113,7 +113,7 @@ public final class Worker implements LockListener {
                 Runtime.getRuntime().halt(1);
             }
         };
-        new Thread(work, "orders-" + thread).start();
+        Thread.ofVirtual().name("orders-" + thread).start(work);
     }
 
     /** Works until there are no more orders. */
