@@ -1,8 +1,8 @@
 package dev.holdfast.redis;
 
+import dev.holdfast.lock.internal.PinnedMap;
 import java.util.Map;
 import java.util.StringJoiner;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** Assembles Lua files: with their includes, and without comments and indentation, since servers keep every script in memory. */
 final class ScriptSources {
@@ -14,7 +14,7 @@ final class ScriptSources {
     private static final ClassValue<Map<String, String>> ASSEMBLED = new ClassValue<>() {
         @Override
         protected Map<String, String> computeValue(Class<?> anchor) {
-            return new ConcurrentHashMap<>();
+            return new PinnedMap<>();
         }
     };
 

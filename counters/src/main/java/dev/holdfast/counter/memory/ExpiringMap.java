@@ -1,10 +1,10 @@
 package dev.holdfast.counter.memory;
 
 import dev.holdfast.lock.internal.Failures;
+import dev.holdfast.lock.internal.PinnedMap;
 import dev.holdfast.lock.spi.Subscription;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -17,7 +17,7 @@ final class ExpiringMap<C extends ExpiringMap.Item> {
 
     private final StoreTimer time;
     private final Supplier<C> factory;
-    private final ConcurrentMap<String, C> items = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, C> items = new PinnedMap<>();
 
     ExpiringMap(StoreTimer time, Supplier<C> factory) {
         this.time = time;

@@ -1,15 +1,15 @@
 package dev.holdfast.counter.memory;
 
+import dev.holdfast.lock.internal.PinnedMap;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** The clock of one store and its open timers, which end when the store is closed. */
 final class StoreTimer implements TimeSource {
 
     private final TimeSource time;
-    private final Set<Timer> open = ConcurrentHashMap.newKeySet();
+    private final Set<Timer> open = PinnedMap.newSet();
     private volatile boolean closed;
 
     StoreTimer(TimeSource time) {

@@ -1,7 +1,6 @@
 package dev.holdfast.lock.internal;
 
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MeterTarget {
 
-    private static final Map<Class<?>, Function<Object, MeterTarget>> ACCESSORS = new ConcurrentHashMap<>();
+    private static final Map<Class<?>, Function<Object, MeterTarget>> ACCESSORS = new PinnedMap<>();
 
     /** Untyped, because Micrometer is optional. */
     private final Object registry;

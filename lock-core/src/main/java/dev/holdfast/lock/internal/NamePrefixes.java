@@ -1,13 +1,12 @@
 package dev.holdfast.lock.internal;
 
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** What the adapters in this JVM put before the application's lock names. Metrics group by what follows. */
 public final class NamePrefixes {
 
     private static final int CAPACITY = 1024;
-    private static final Set<String> PREFIXES = ConcurrentHashMap.newKeySet();
+    private static final Set<String> PREFIXES = PinnedMap.newSet();
 
     static {
         PREFIXES.addAll(Set.of("lock:", "locks:", "job-lock:default:"));

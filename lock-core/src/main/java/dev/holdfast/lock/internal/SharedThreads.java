@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Tells when a thread waits that serves many others: an event loop of Netty or Vert.x, or a thread on which Reactor or
@@ -29,7 +28,7 @@ final class SharedThreads {
     };
 
     /** The methods that were told of. */
-    private static final Set<String> TOLD = ConcurrentHashMap.newKeySet();
+    private static final Set<String> TOLD = PinnedMap.newSet();
 
     private SharedThreads() {}
 

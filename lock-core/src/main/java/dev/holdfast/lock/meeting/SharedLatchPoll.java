@@ -1,9 +1,9 @@
 package dev.holdfast.lock.meeting;
 
+import dev.holdfast.lock.internal.PinnedMap;
 import dev.holdfast.lock.meeting.MeetingStore.LatchState;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** The poll that all waiters of one client share at a latch. */
@@ -32,7 +32,7 @@ final class SharedLatchPoll implements PollingLoop.Query<LatchState>, MeetingCli
     private final MeetingClient client;
     private final LatchKey latch;
     private final PollingLoop<LatchState> polling;
-    private final Set<LatchWaiter> waiters = ConcurrentHashMap.newKeySet();
+    private final Set<LatchWaiter> waiters = PinnedMap.newSet();
     private volatile @Nullable Throwable pollFailure;
 
     SharedLatchPoll(MeetingClient client, LatchKey latch) {

@@ -2,6 +2,7 @@ package dev.holdfast.lock.micrometer;
 
 import dev.holdfast.lock.fence.FenceListener;
 import dev.holdfast.lock.fence.StaleTokenException;
+import dev.holdfast.lock.internal.PinnedMap;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Map;
@@ -19,7 +20,7 @@ final class FenceMeters {
     private final MeterOptions options;
     private final NameTagger tagger;
     private final Map<String, Gate> gates = new ConcurrentHashMap<>();
-    private final Set<String> groups = ConcurrentHashMap.newKeySet();
+    private final Set<String> groups = PinnedMap.newSet();
 
     FenceMeters(MeterRegistry registry, MeterOptions options, NameTagger tagger) {
         this.registry = registry;

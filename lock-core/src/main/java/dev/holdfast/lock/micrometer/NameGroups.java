@@ -1,5 +1,6 @@
 package dev.holdfast.lock.micrometer;
 
+import dev.holdfast.lock.internal.PinnedMap;
 import dev.holdfast.lock.spi.Check;
 import java.util.Collection;
 import java.util.List;
@@ -20,7 +21,7 @@ public final class NameGroups<V> {
 
     private final NameTagger tagger;
     private final Function<String, V> create;
-    private final ConcurrentHashMap<String, V> byName = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, V> byName = new PinnedMap<>();
     private final ConcurrentHashMap<String, V> byTag = new ConcurrentHashMap<>();
 
     /**
@@ -47,7 +48,9 @@ public final class NameGroups<V> {
 
     /** The object of a group that the tagger has returned. */
     V ofTag(String tag) {
-        return byTag.computeIfAbsent(tag, create);
+        // Reading takes no monitor. Creating cannot be pinned, because it calls the application's registry.
+        @Nullable V known = byTag.get(tag);
+        return known != null ? known : byTag.computeIfAbsent(tag, create);
     }
 
     /** {@return the objects of all groups so far} */

@@ -2,6 +2,7 @@ package dev.holdfast.lock.quorum;
 
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.PinnedMap;
 import dev.holdfast.lock.internal.ReplyTimeout;
 import dev.holdfast.lock.spi.Kind;
 import dev.holdfast.lock.spi.LeaseInspector;
@@ -21,7 +22,6 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -185,8 +185,8 @@ final class MajorityInspector implements LeaseInspector {
     /** Returns the answers that arrive before the timeout; fails unless they are a majority. */
     private <T> CompletionStage<Map<Member, T>> gather(
             BiFunction<Member, LeaseInspector, CompletionStage<T>> question) {
-        Map<Member, T> answers = new ConcurrentHashMap<>();
-        Map<Member, Throwable> failures = new ConcurrentHashMap<>();
+        Map<Member, T> answers = new PinnedMap<>();
+        Map<Member, Throwable> failures = new PinnedMap<>();
         List<CompletableFuture<?>> asked = new ArrayList<>();
         for (Member member : quorum.members)
             asked.add(member.tell(store -> question.apply(member, store.inspector()))

@@ -4,6 +4,7 @@ import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.Futures;
+import dev.holdfast.lock.internal.PinnedMap;
 import dev.holdfast.lock.spi.GrantListener;
 import dev.holdfast.lock.spi.LeaseStore;
 import dev.holdfast.lock.spi.MemberList;
@@ -17,7 +18,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -37,11 +37,11 @@ final class Member {
     private final Duration longestLease;
     private final TimeSource time;
     private final ReentrantLock connectMutex = new ReentrantLock();
-    private final Map<String, GrantListener> clients = new ConcurrentHashMap<>();
-    private final Map<String, Subscription> subscriptions = new ConcurrentHashMap<>();
+    private final Map<String, GrantListener> clients = new PinnedMap<>();
+    private final Map<String, Subscription> subscriptions = new PinnedMap<>();
 
     /** The reasons that were logged since the member voted last. */
-    private final Set<String> loggedFailures = ConcurrentHashMap.newKeySet();
+    private final Set<String> loggedFailures = PinnedMap.newSet();
 
     private volatile @Nullable LeaseStore store;
     private volatile boolean closed;

@@ -1,5 +1,6 @@
 package dev.holdfast.lock.testing;
 
+import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
@@ -19,7 +20,7 @@ public final class ClientClock implements TimeSource, Randomness.Seeded {
     private final TimeSource base;
     private final double rate;
     private final long begin;
-    private final ReentrantLock state = new ReentrantLock();
+    private final ReentrantLock state = new Mutex();
     private final Queue<Runnable> deferred = new ArrayDeque<>();
     private long slept;
     private long suspendedAt;

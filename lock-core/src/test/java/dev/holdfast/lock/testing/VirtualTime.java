@@ -1,5 +1,6 @@
 package dev.holdfast.lock.testing;
 
+import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
@@ -22,7 +23,7 @@ public final class VirtualTime implements TimeSource, Randomness.Seeded {
     private static final long NANOS_ORIGIN = Long.MAX_VALUE - 5_000_000_000L;
     private static final long WALL_ORIGIN = 1_750_000_000_000L;
 
-    private final ReentrantLock state = new ReentrantLock();
+    private final ReentrantLock state = new Mutex();
     private final ReentrantLock mover = new ReentrantLock();
     private final TreeSet<Task> queue =
             new TreeSet<>(Comparator.comparingLong(Task::due).thenComparingLong(Task::number));

@@ -1,5 +1,6 @@
 package dev.holdfast.redis.cluster;
 
+import dev.holdfast.lock.internal.PinnedMap;
 import dev.holdfast.redis.connection.Address;
 import dev.holdfast.redis.connection.CommandConnection;
 import dev.holdfast.redis.connection.Connector;
@@ -9,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +29,7 @@ final class NodeConnector implements Connector {
     private final @Nullable String name;
 
     /** Whether a node was found at the other place. There it is looked for from then on. */
-    private final Map<Address, Boolean> elsewhere = new ConcurrentHashMap<>();
+    private final Map<Address, Boolean> elsewhere = new PinnedMap<>();
 
     private volatile Map<Address, Address> numbers = Map.of();
 

@@ -4,6 +4,7 @@ import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Backoff;
 import dev.holdfast.lock.internal.CallbackExecutors;
 import dev.holdfast.lock.internal.Failures;
+import dev.holdfast.lock.internal.PinnedMap;
 import dev.holdfast.lock.internal.Randomness;
 import dev.holdfast.lock.spi.Subscription;
 import dev.holdfast.lock.spi.TimeSource;
@@ -12,7 +13,6 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -29,7 +29,7 @@ final class SubscriptionRetries {
 
     private final TimeSource time;
     private final Executor blockingTasks;
-    private final Set<Retry> pending = ConcurrentHashMap.newKeySet();
+    private final Set<Retry> pending = PinnedMap.newSet();
     private volatile boolean closed;
 
     /** @param blockingTasks runs the retries */

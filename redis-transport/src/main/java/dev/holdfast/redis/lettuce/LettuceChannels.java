@@ -1,5 +1,6 @@
 package dev.holdfast.redis.lettuce;
 
+import dev.holdfast.lock.internal.PinnedMap;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.redis.connection.Subscriptions.Channels;
 import dev.holdfast.redis.connection.Subscriptions.Listener;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -36,7 +36,7 @@ final class LettuceChannels extends RedisPubSubAdapter<String, String>
     private final StatefulRedisPubSubConnection<String, String> connection;
     private final TimeSource time = TimeSource.system();
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
-    private final Set<String> confirmed = ConcurrentHashMap.newKeySet();
+    private final Set<String> confirmed = PinnedMap.newSet();
     private final AtomicBoolean checkScheduled = new AtomicBoolean();
     private volatile CompletableFuture<?> lastRequest = NO_REQUEST;
 

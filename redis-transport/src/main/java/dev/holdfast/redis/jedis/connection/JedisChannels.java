@@ -6,11 +6,11 @@ import dev.holdfast.redis.connection.FlatReply;
 import dev.holdfast.redis.connection.Subscriptions.Channels;
 import dev.holdfast.redis.connection.Subscriptions.Listener;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -22,10 +22,11 @@ final class JedisChannels implements Channels, ReconnectingWire.Reader {
 
     private final ReconnectingWire wire;
 
-    /** Guards the fields below, and the order of what is written. */
+    /** Guards changes of the fields below, and the order of what is written. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    private final List<Listener> listeners = new ArrayList<>();
+    /** Read without the lock, so that no notification waits for a virtual thread that subscribes. */
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
     /** The requests that the server has not answered yet, oldest first. */
     private final Queue<Request> unanswered = new ArrayDeque<>();
@@ -174,14 +175,9 @@ final class JedisChannels implements Channels, ReconnectingWire.Reader {
 
     /** @param channel null for all */
     private List<Listener> on(@Nullable String channel) {
-        lock.lock();
-        try {
-            return listeners.stream()
-                    .filter(each -> channel == null || each.channel().equals(channel))
-                    .toList();
-        } finally {
-            lock.unlock();
-        }
+        return listeners.stream()
+                .filter(each -> channel == null || each.channel().equals(channel))
+                .toList();
     }
 
     private @Nullable Request next() {
