@@ -9,6 +9,7 @@ import dev.holdfast.counter.BufferedCounter;
 import dev.holdfast.counter.CounterOptions;
 import dev.holdfast.counter.CounterOverflowException;
 import dev.holdfast.counter.Counters;
+import dev.holdfast.lock.testing.Callers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,7 +144,7 @@ public abstract class BufferedCounterContract extends NounContract {
     @Test
     void nothingIsLostOrWrittenTwiceWhileManyAddAndFlush() throws Exception {
         BufferOptions options = NEVER.withThreshold(500).withInterval(Duration.ofMillis(2));
-        ExecutorService threads = Executors.newFixedThreadPool(4);
+        ExecutorService threads = Executors.newFixedThreadPool(4, Callers.THREADS);
         try (BufferedCounter one = client.buffered(name, options);
                 BufferedCounter other = client().buffered(name, options)) {
             List<Future<?>> running = new ArrayList<>();

@@ -5,6 +5,7 @@ import dev.holdfast.counter.Counters;
 import dev.holdfast.counter.spi.CounterStore;
 import dev.holdfast.counter.version.VersionedOptions;
 import dev.holdfast.counter.version.VersionedValue;
+import dev.holdfast.lock.testing.Callers;
 import dev.holdfast.lock.testing.TestSeed;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ public abstract class NounContract implements CounterBinding {
     protected final String name = "noun:" + TestSeed.uniqueName();
     protected CounterFixture fixture;
     private final List<AutoCloseable> opened = new ArrayList<>();
-    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final ExecutorService threads = Executors.newCachedThreadPool(Callers.THREADS);
 
     @BeforeEach
     final void openFixture() throws Exception {

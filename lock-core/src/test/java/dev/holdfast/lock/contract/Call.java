@@ -1,5 +1,6 @@
 package dev.holdfast.lock.contract;
 
+import dev.holdfast.lock.testing.Callers;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -13,14 +14,13 @@ public final class Call<T> {
 
     Call(LockFixture fixture, Callable<T> body) {
         this.fixture = fixture;
-        thread = new Thread(() -> {
+        thread = Callers.THREADS.newThread(() -> {
             try {
                 result.complete(body.call());
             } catch (Throwable failure) {
                 result.completeExceptionally(failure);
             }
         });
-        thread.setDaemon(true);
         fixture.started(thread);
         thread.start();
     }

@@ -1,5 +1,6 @@
 package dev.holdfast.scenarios;
 
+import dev.holdfast.lock.testing.Callers;
 import dev.holdfast.scenarios.Scenario.Connection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +24,8 @@ final class LocalApplication implements Application {
     @Override
     public CompletableFuture<Long> submit(Call call) {
         return CompletableFuture.supplyAsync(
-                () -> execute(call), threads.computeIfAbsent(call.name(), name -> Executors.newSingleThreadExecutor()));
+                () -> execute(call),
+                threads.computeIfAbsent(call.name(), name -> Executors.newSingleThreadExecutor(Callers.THREADS)));
     }
 
     private long execute(Call call) {
