@@ -134,6 +134,14 @@ final class BenchTest {
         assertThat(out.toString()).containsPattern("plain lock / bare Lettuce, ops/s  [0-9]");
     }
 
+    @Test
+    void callersRunOnVirtualThreads(@TempDir Path directory) throws Exception {
+        Path report = directory.resolve("r.md");
+        int code = run("--quick", "--rounds=1", "--millis=20", "--only=virtual-counter-one", "--out=" + report);
+        assertThat(code).as(out.toString() + err).isZero();
+        assertThat(Files.readString(report)).containsPattern("Increment, one name, 10 000 virtual threads \\| [1-9]");
+    }
+
     @Tag("demo")
     @Test
     void oneWorkRunsWithTheChosenLibraries(@TempDir Path directory) throws Exception {

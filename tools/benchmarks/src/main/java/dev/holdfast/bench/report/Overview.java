@@ -63,7 +63,7 @@ public final class Overview {
     /** Those that Holdfast should not be behind. */
     private static final List<Subject> PEERS = List.of(REDISSON, REDISSON_FAIR, SPRING_SPIN, SPRING, SHEDLOCK);
 
-    private static final List<Row> RATES = List.of(
+    private static final List<Row> GENERAL_RATES = List.of(
             new Row("uncontended-1", "Lock and unlock, 1 thread"),
             new Row("uncontended-16", "Lock and unlock, 16 threads, separate locks"),
             new Row("uncontended-1", "Over Jedis, 1 thread", Metric.THROUGHPUT, HOLDFAST_JEDIS),
@@ -88,6 +88,10 @@ public final class Overview {
             new Row("uncontended-1+", "Lock and unlock, 1 thread"),
             new Row("uncontended-16+", "Lock and unlock, 16 threads, separate locks"),
             new Row("jvms-1-0ms+", "One lock, 3 JVMs of 1 thread, 0 ms holds"));
+
+    private static final List<Row> RATES = Stream.concat(
+                    GENERAL_RATES.stream(), VirtualTable.cells().stream().map(cell -> new Row(cell.id(), cell.title())))
+            .toList();
 
     /** The works of {@link #RATES} that the performance page shows. */
     private static final List<String> MAIN_WORKS = List.of(
@@ -168,7 +172,12 @@ public final class Overview {
                 .filter(row -> row.holdfast() == HOLDFAST && MAIN_WORKS.contains(row.work()))
                 .toList();
         String setup = item("Setup: " + facts("processors", "server", "Java"));
-        return release() + "\n" + setup + item("Versions: " + facts("versions")) + "\n" + table(rows);
+        return release() + "\n" + setup + item("Versions: " + facts("versions")) + note() + "\n" + table(rows)
+                + VirtualTable.text(figures);
+    }
+
+    private String note() {
+        return facts("note").isEmpty() ? "" : item("Note: " + facts("note"));
     }
 
     /** The whole overview, as a section of another page. */
@@ -192,7 +201,7 @@ public final class Overview {
                 .append(item("Setup: " + facts("processors", "server", "Java", "rounds")))
                 .append(item("Versions: " + facts("versions")));
         if (!facts("added latency").isEmpty()) text.append(item("Added RTT: " + facts("added latency")));
-        if (!facts("note").isEmpty()) text.append(item("Note: " + facts("note")));
+        text.append(note());
         if (!figures.failures().isEmpty()) {
             text.append(item(figures.failures().stream()
                     .map(failure -> failure.replaceFirst("(?s):.*", ""))

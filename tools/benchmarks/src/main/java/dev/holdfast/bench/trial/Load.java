@@ -17,13 +17,18 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.LongStream;
+import org.HdrHistogram.AtomicHistogram;
 import org.HdrHistogram.Histogram;
 
-/** Threads that repeat what they do for some time. Hundreds of threads are virtual if the JVM supports that. */
+/** Threads that repeat what they do for some time. Hundreds of threads are always virtual. */
 public final class Load implements Trial {
 
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final int MANY = 200;
+
+    /** More threads share one histogram, which would otherwise fill the heap and the processor's caches. */
+    private static final int MOST_HISTOGRAMS = 1_000;
+
     private static final long LONGEST_NANOS = 100_000_000_000L;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -36,13 +41,12 @@ public final class Load implements Trial {
 
     private record Worker(Action action, Histogram latencies) {
 
-        /** Two digits only, because each of a thousand threads has a histogram. */
-        Worker(Action action) {
-            this(action, new Histogram(LONGEST_NANOS, 2));
-        }
-
-        /** Reads the clock once for each run, because a reading costs as much as a fast operation. */
-        void repeat(long nanos) throws Exception {
+        /**
+         * Returns the number of operations. Reads the clock once for each run, because a reading costs as much as a fast
+         * operation.
+         */
+        long repeat(long nanos) throws Exception {
+            long runs = 0;
             long begin = System.nanoTime();
             long last = begin;
             while (last - begin < nanos) {
@@ -50,62 +54,78 @@ public final class Load implements Trial {
                 long now = System.nanoTime();
                 latencies.recordValue(Math.min(now - last, LONGEST_NANOS));
                 last = now;
+                runs++;
             }
             action.finish();
-        }
-
-        long operations() {
-            return latencies.getTotalCount() * action.operations();
+            return runs * action.operations();
         }
     }
 
     private final List<Action> actions;
     private final Meter meter;
+    private final boolean areVirtual;
 
     /** Each action runs in a thread of its own. */
     Load(List<Action> actions, Meter meter) {
+        this(actions, meter, false);
+    }
+
+    private Load(List<Action> actions, Meter meter, boolean areVirtual) {
         this.actions = actions;
         this.meter = meter;
+        this.areVirtual = areVirtual;
     }
 
     /** Threads that share one client. */
     public static Trial.Opening of(int threads, Operation operation) {
+        return of(threads, areVirtual(threads), operation);
+    }
+
+    /** Virtual threads that share one client. */
+    static Trial.Opening virtual(int threads, Operation operation) {
+        return of(threads, true, operation);
+    }
+
+    private static Trial.Opening of(int threads, boolean areVirtual, Operation operation) {
         return (subject, context) -> {
             Library library = context.connect(subject);
             String name = context.name();
             List<Action> actions = new ArrayList<>();
             for (int thread = 0; thread < threads; thread++) actions.add(operation.of(library, name, thread));
-            return new Load(actions, context.meter());
+            return new Load(actions, context.meter(), areVirtual);
         };
     }
 
     @Override
     public Sample run(Duration time) throws Exception {
-        List<Worker> workers = actions.stream().map(Worker::new).toList();
+        // Two digits only, because each of a thousand threads has a histogram.
+        Histogram latencies = new AtomicHistogram(LONGEST_NANOS, 2);
+        boolean isShared = actions.size() > MOST_HISTOGRAMS;
+        List<Worker> workers = actions.stream()
+                .map(action -> new Worker(action, isShared ? latencies : new Histogram(LONGEST_NANOS, 2)))
+                .toList();
         CountDownLatch start = new CountDownLatch(1);
-        ExecutorService threads = threads(actions.size());
+        ExecutorService threads =
+                areVirtual ? Executors.newVirtualThreadPerTaskExecutor() : Executors.newCachedThreadPool();
         try {
-            List<Future<?>> running = new ArrayList<>();
+            List<Future<Long>> running = new ArrayList<>();
             for (Worker worker : workers) {
                 running.add(threads.submit(() -> {
                     start.await();
-                    worker.repeat(time.toNanos());
-                    return null;
+                    return worker.repeat(time.toNanos());
                 }));
             }
             Meter.Reading before = meter.read();
             long allocated = allocatedBytes();
             start.countDown();
             long begin = System.nanoTime();
-            for (Future<?> each : running) await(each, time);
+            LongSummaryStatistics operations = new LongSummaryStatistics();
+            for (Future<Long> each : running) operations.accept(await(each, time));
             double seconds = (System.nanoTime() - begin) / 1e9;
             // While the threads live: the JVM forgets what ended ones have allocated.
             allocated = allocatedBytes() - allocated;
             Meter.Reading after = meter.read();
-            Histogram latencies = new Histogram(LONGEST_NANOS, 2);
-            workers.forEach(worker -> latencies.add(worker.latencies()));
-            LongSummaryStatistics operations =
-                    workers.stream().mapToLong(Worker::operations).summaryStatistics();
+            if (!isShared) workers.forEach(worker -> latencies.add(worker.latencies()));
             long sum = operations.getSum();
             Sample sample = new Sample().with(Metric.THROUGHPUT, sum / seconds);
             // The time of many operations is nobody's latency.
@@ -161,9 +181,5 @@ public final class Load implements Trial {
     /** Whether this number of threads are virtual ones. */
     public static boolean areVirtual(int threads) {
         return threads >= MANY;
-    }
-
-    private static ExecutorService threads(int number) {
-        return areVirtual(number) ? Executors.newVirtualThreadPerTaskExecutor() : Executors.newCachedThreadPool();
     }
 }

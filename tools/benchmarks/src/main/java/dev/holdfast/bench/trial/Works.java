@@ -13,10 +13,12 @@ import static dev.holdfast.bench.subject.Use.WEIGHTED_SEMAPHORE;
 import dev.holdfast.bench.report.Expectation;
 import dev.holdfast.bench.report.Metric;
 import dev.holdfast.bench.report.Numbers;
+import dev.holdfast.bench.report.VirtualTable;
 import dev.holdfast.bench.subject.Subject;
 import dev.holdfast.bench.trial.Work.Contender;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** All works: who takes part, what they do, and what is expected. */
 public final class Works {
@@ -71,6 +73,21 @@ public final class Works {
 
     /** All works, in the order of the report. */
     public static List<Work> all() {
+        return Stream.concat(general().stream(), VirtualTable.cells().stream().map(Works::onVirtualThreads))
+                .toList();
+    }
+
+    private static Work onVirtualThreads(VirtualTable.Cell cell) {
+        Operation operation = cell.shared() ? Operation.use(cell.use()) : Operation.useOwn(cell.use());
+        return Work.of(cell.id(), cell.title())
+                .by(Load.virtual(cell.callers(), operation), REDISSON, HOLDFAST)
+                .expect(
+                        cell.callers() == 1
+                                ? beside(REDISSON)
+                                : beside(REDISSON).atLeast(4));
+    }
+
+    private static List<Work> general() {
         return List.of(
                 uncontended(1),
                 uncontended(16),

@@ -112,6 +112,17 @@ final class PagesTest {
     }
 
     @Test
+    void thePerformancePageShowsVirtualThreadsAsMultiplesOfRedisson() throws IOException {
+        Figures figures = new Figures();
+        add(figures, "virtual-lock-own-1", Metric.THROUGHPUT, Map.of("Holdfast", 3_000, "Redisson", 4_000));
+        add(figures, "virtual-lock-one-200", Metric.THROUGHPUT, Map.of("Holdfast", 90_000, "Redisson", 2_000));
+        assertThat(overview(figures)).contains("- Lock, separate names, 1 virtual thread: 25 % slower than Redisson");
+        assertThat(Files.readString(directory.resolve(Pages.PERFORMANCE)))
+                .contains("| virtual threads | 1 | 200 |\n")
+                .contains("| Lock, separate names | 3 000 (0.75) |  |\n| Lock, one name |  | 90 000 (45.0) |\n");
+    }
+
+    @Test
     void aP99NeedsAThousandSamplesInAllRoundsTogether() throws IOException {
         assertThat(withP99(999)).contains("1 thread | 500 | 500 |").doesNotContain("behind");
         assertThat(withP99(1_000)).contains("1 thread | 500 (8.03) | 500 (2.01) |", ": p99 300 % above Redisson\n");
