@@ -151,7 +151,7 @@ public abstract class LockBadInputContract extends Contract {
             assertThat(lease.remaining()).isLessThan(Duration.ofMillis(8));
         } catch (OutcomeUnknownException late) {
             // On a busy machine a round trip takes longer than this lease.
-            assertThat(late).hasMessageContaining("after the lease it granted was over");
+            assertThat(late).hasMessageContaining("after the granted lease had expired");
         }
     }
 
