@@ -253,6 +253,8 @@ public abstract class LockCancellationContract extends Contract {
         while (interrupted.get() < interrupts() && calls.stream().noneMatch(Call::isDone)) {
             for (int spins = random.nextInt(8_000); spins > 0; spins--) Thread.onSpinWait();
             calls.get(random.nextInt(calls.size())).thread().interrupt();
+            // The callers may need this thread's carrier.
+            if (Thread.currentThread().isVirtual()) Thread.yield();
         }
         return over.getAndSet(true);
     }
