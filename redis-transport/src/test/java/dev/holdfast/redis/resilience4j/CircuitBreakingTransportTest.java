@@ -18,8 +18,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -70,6 +72,22 @@ class CircuitBreakingTransportTest {
         RedisTransport sharing = new Answering(CompletableFuture::new);
         assertThat(CircuitBreakingTransport.around(sharing, halfOpen()).writer())
                 .isEmpty();
+    }
+
+    @Test
+    void aVirtualThreadNeverTakesTheLockOfTheBreaker() throws Exception {
+        CircuitBreaker breaker = CircuitBreaker.ofDefaults("test");
+        AtomicReference<Thread> reporter = new AtomicReference<>();
+        breaker.getEventPublisher().onSuccess(_ -> reporter.set(Thread.currentThread()));
+        RedisTransport transport = CircuitBreakingTransport.around(
+                new Answering(() -> CompletableFuture.completedFuture(List.of("1"))), breaker);
+        FutureTask<List<String>> call = new FutureTask<>(() -> transport
+                .evalsha(SCRIPT, List.of(), List.of())
+                .toCompletableFuture()
+                .get());
+        Thread.startVirtualThread(call);
+        assertThat(call.get()).containsExactly("1");
+        assertThat(reporter.get().isVirtual()).isFalse();
     }
 
     private static CircuitBreaker halfOpen() {
