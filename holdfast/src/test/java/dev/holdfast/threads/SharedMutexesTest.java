@@ -68,7 +68,7 @@ class SharedMutexesTest {
             "Reconnects: CopyOnWriteArrayList",
             "ServerProbe: CopyOnWriteArrayList",
             "ServerProbes: CopyOnWriteArrayList",
-            // Changed once for each gate or group, while the application's registry creates its meters.
+            // Changed while the application's registry creates meters, which the timer and the event loops never do.
             "FenceMeters: ConcurrentHashMap",
             "NameGroups: ConcurrentHashMap",
             // Only the application's threads take these.
