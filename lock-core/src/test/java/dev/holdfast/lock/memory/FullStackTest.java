@@ -8,6 +8,8 @@ import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.lock.testing.VirtualTime;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -26,7 +28,7 @@ class FullStackTest {
     @Test
     void aMutexIsNeverLeftLocked() throws Exception {
         Mutex mutex = new Mutex();
-        callAtEachDepth(_ -> () -> {
+        callAtEachDepth(DEPTHS, _ -> () -> {
             mutex.lock();
             try {
                 TimeSource.system().nanos();
@@ -40,9 +42,17 @@ class FullStackTest {
     @Test
     void theMutexOfANameIsNeverLeftLocked() throws Exception {
         Locks locks = Locks.on(new InMemoryLeaseStore());
-        Lease lease = locks.lock("job").acquire();
-        callAtEachDepth(_ -> lease::whenLost);
-        onAThreadOfItsOwn(lease::release);
+        List<Lease> leases = new ArrayList<>();
+        // Links the call's lambdas, which takes much more stack than the call.
+        try (Lease first = locks.lock("first").acquire()) {
+            first.whenLost();
+        }
+        // Few calls, because compiled code has inlined the frames between which the stack has to end.
+        callAtEachDepth(80, room -> {
+            leases.add(locks.lock("job" + room).acquireUninterruptibly());
+            return leases.getLast()::whenLost;
+        });
+        onAThreadOfItsOwn(() -> leases.stream().map(Lease::release).toList());
         locks.close();
     }
 
@@ -55,7 +65,7 @@ class FullStackTest {
             for (int i = 0; i < DEPTHS; i++) leases[i] = locks.lock("job" + i).acquire();
             AtomicInteger begun = new AtomicInteger();
             // Closer to the end, the error comes before the library can record the call.
-            callAtEachDepth(room -> room < 20 ? leases[room]::isHeld : () -> release(leases[room], begun));
+            callAtEachDepth(DEPTHS, room -> room < 20 ? leases[room]::isHeld : () -> release(leases[room], begun));
             assertThat(begun).as("releases that overflowed").hasPositiveValue();
             time.advance(Duration.ofSeconds(11));
             for (int i = 20; i < DEPTHS; i++) {
@@ -76,10 +86,10 @@ class FullStackTest {
     }
 
     /** @param calls gives the call that is made with so many frames left */
-    private static void callAtEachDepth(IntFunction<Runnable> calls) throws Exception {
+    private static void callAtEachDepth(int depths, IntFunction<Runnable> calls) throws Exception {
         onAThreadOfItsOwn(() -> {
             // From the greatest distance, so that classes are loaded while there is room.
-            for (int room = DEPTHS - 1; room >= 0; room--) descend(room, calls.apply(room));
+            for (int room = depths - 1; room >= 0; room--) descend(room, calls.apply(room));
             return true;
         });
     }
