@@ -48,7 +48,7 @@ import picocli.CommandLine.Spec;
             "The libraries take turns on one Redis, in several rounds. Ratios are computed per round, and carry over to other "
                     + "machines better than absolute figures. Keep the machine otherwise idle.",
             "",
-            "Without options, it measures what the manual shows in about 31 minutes, and rewrites the marked parts of "
+            "Without options, it measures what the manual shows in about 36 minutes, and rewrites the marked parts of "
                     + "docs/reference/performance.md and docs/contributing/measurements.md. "
                     + "The full report is saved under target/bench after every step.",
             "",
@@ -79,7 +79,7 @@ public final class Bench implements Callable<Integer> {
 
     @Option(
             names = "--quick",
-            description = "about 10 minutes: short rounds, no added latency, fleets of up to 100 clients")
+            description = "about 13 minutes: short rounds, no added latency, fleets of up to 100 clients")
     boolean quick;
 
     @Option(names = "--all", description = "run every benchmark, not only those in the manual; takes hours")
@@ -134,7 +134,7 @@ public final class Bench implements Callable<Integer> {
             names = "--minutes",
             paramLabel = "N",
             description =
-                    "start no benchmark after this time, 1 to 600 (default: 40; 600 with --all, --only or longer rounds)")
+                    "start no benchmark after this time, 1 to 600 (default: 45; 600 with --all, --only or longer rounds)")
     @Nullable
     Integer minutes;
 
@@ -208,7 +208,7 @@ public final class Bench implements Callable<Integer> {
                 number("--rounds", rounds, 3, 1, 100),
                 Duration.ofMillis(number("--millis", millis, quick ? 400 : 1_000, 10, 600_000)));
         boolean longer = plan.rounds() > 5 || plan.time().toMillis() > 1_000;
-        int limit = number("--minutes", minutes, isOverview() && !longer ? 40 : 600, 1, 600);
+        int limit = number("--minutes", minutes, isOverview() && !longer ? 45 : 600, 1, 600);
         Selection selection = selection();
         Figures figures;
         try (Session session = new Session(server(), plan, Duration.ofMinutes(limit), profile, out)) {
