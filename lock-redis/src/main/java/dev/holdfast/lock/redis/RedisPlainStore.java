@@ -3,6 +3,7 @@ package dev.holdfast.lock.redis;
 import dev.holdfast.lock.internal.AsyncLog;
 import dev.holdfast.lock.internal.Durations;
 import dev.holdfast.lock.internal.PlainLeaseStore;
+import dev.holdfast.lock.internal.ShardedStore;
 import dev.holdfast.lock.spi.Copies;
 import dev.holdfast.lock.spi.OwnerId;
 import dev.holdfast.redis.Script;
@@ -16,7 +17,7 @@ import java.util.concurrent.CompletionStage;
  * Plain locks in Redis: one string key that the application names, outside any namespace. Its value is the owner id, which
  * contains the 128 random bits of its client.
  */
-final class RedisPlainStore extends PlainLeaseStore {
+final class RedisPlainStore extends PlainLeaseStore implements ShardedStore {
 
     private static final Script ACQUIRE = load("plain_acquire.lua").orCommand("SET");
     private static final Script CONFIRM = load("plain_renew.lua").allowOom();
@@ -34,6 +35,11 @@ final class RedisPlainStore extends PlainLeaseStore {
 
     private static Script load(String file) {
         return LockScripts.load(file).naming(0, 0);
+    }
+
+    @Override
+    public String shardOf(String key) {
+        return store.shardOfKey(key);
     }
 
     @Override
