@@ -31,7 +31,12 @@ final class InspectCommand implements Callable<Integer> {
     @Mixin
     private ServerOptions server = new ServerOptions();
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "The name of the lock or semaphore.")
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "NAME",
+            converter = IntactName.class,
+            description = "The name of the lock or semaphore.")
     private @Nullable String name;
 
     @Mixin

@@ -9,7 +9,12 @@ import picocli.CommandLine.Parameters;
 /** Which names to show. */
 final class Selection {
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Only names with this prefix.")
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "PREFIX",
+            converter = IntactName.class,
+            description = "Only names with this prefix.")
     private String prefix = "";
 
     @Mixin

@@ -116,6 +116,15 @@ class DoctorWrongServerTest {
     }
 
     @Test
+    void aClusterWithoutSlotsIsAProblem() {
+        try (RedisServer empty = RedisServer.start("--cluster-enabled", "yes")) {
+            Output output = doctor(empty.uri());
+            assertThat(output.text()).contains("the cluster has no primary");
+            assertThat(output.exitCode()).isEqualTo(ExitCode.NEGATIVE);
+        }
+    }
+
+    @Test
     void aUserWithoutInfoGetsNeitherFinding() {
         server.command("ACL", "SETUSER", "app", "on", ">secret", "~*", "&*", "+@all", "-info");
         assertNeitherFinding(server.uri("app", "secret"));

@@ -14,4 +14,11 @@ class ServerCheckTest {
         ServerInfo info = new ServerInfo(Map.of("redis_version", version));
         assertThat(ServerCheck.version(info).level()).isEqualTo(expected);
     }
+
+    @ParameterizedTest
+    @CsvSource({"9.1.0,1,PROBLEM", "9.1.3,1,PROBLEM", "9.1.0,0,OK", "9.0.3,1,OK", "9.1.4,1,OK", "9.1.10,1,OK"})
+    void aValkeyClusterThatOneCommandCanStopIsAProblem(String version, String cluster, Finding.Level expected) {
+        ServerInfo info = new ServerInfo(Map.of("valkey_version", version, "cluster_enabled", cluster));
+        assertThat(ServerCheck.version(info).level()).isEqualTo(expected);
+    }
 }
