@@ -1,6 +1,7 @@
 package dev.holdfast.redis.testing;
 
 import com.github.dockerjava.api.DockerClient;
+import dev.holdfast.rig.ClusterBus;
 import dev.holdfast.rig.Machine;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
@@ -20,9 +21,6 @@ import org.testcontainers.utility.DockerImageName;
  * other. Pausing a container replaces the signal that freezes a process.
  */
 final class ContainerMachine implements Machine {
-
-    /** Starts the server, whatever the image calls the executable. */
-    private static final String SERVER = "exec $(command -v valkey-server || command -v redis-server) \"$@\"";
 
     private static final String SENTINEL_FILE = "/tmp/sentinel.conf";
     private static final String UNIX = "unix://";
@@ -71,11 +69,19 @@ final class ContainerMachine implements Machine {
         if (container == null) Runtime.getRuntime().addShutdownHook(new Thread(this::close));
         else container.stop();
         container = created.withNetworkMode("host")
-                .withCreateContainerCmdModifier(create -> create.withEntrypoint("sh", "-c", SERVER, "server"))
+                .withCreateContainerCmdModifier(create -> create.withEntrypoint("sh", "-c", entrypoint(line), "server"))
                 .withCommand(line.toArray(String[]::new))
                 // The caller waits until the server replies.
                 .waitingFor(new NoWait());
         container.start();
+    }
+
+    /** A shell script that starts the server with its arguments, whatever the image calls the executable. */
+    static String entrypoint(List<String> line) {
+        String find = "server=$(command -v valkey-server || command -v redis-server); ";
+        String openBus = "\"$server\" --version | grep -Eq '" + ClusterBus.PROTECTED_VERSIONS + "' && set -- \"$@\" "
+                + String.join(" ", ClusterBus.UNPROTECTED) + "; ";
+        return find + (ClusterBus.isUsed(line) ? openBus : "") + "exec \"$server\" \"$@\"";
     }
 
     @Override
