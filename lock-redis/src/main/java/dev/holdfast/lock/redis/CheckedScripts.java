@@ -1,10 +1,10 @@
 package dev.holdfast.lock.redis;
 
+import dev.holdfast.lock.internal.PinnedMap;
 import dev.holdfast.lock.internal.grace.GracePolicy;
 import dev.holdfast.redis.Script;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * How a grace period treats each of the {@link LockScripts}. The lists name the exceptions, so a script that is missing from them is
@@ -33,7 +33,7 @@ final class CheckedScripts {
     /** What an operator does, and the default policy does not delay. */
     private static final Set<Script> ORDERS = Set.of(LockScripts.REVOKE, LockScripts.REVOKE_SHARE, LockScripts.RESIZE);
 
-    private static final Map<Script, Script> CHECKED = new ConcurrentHashMap<>();
+    private static final Map<Script, Script> CHECKED = new PinnedMap<>();
 
     private CheckedScripts() {}
 

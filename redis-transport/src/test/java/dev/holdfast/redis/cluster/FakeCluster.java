@@ -117,6 +117,10 @@ final class FakeCluster {
         @Nullable
         String error;
 
+        /** Its reply to CLUSTER NODES, if not null. */
+        @Nullable
+        String view;
+
         /** Replies to EVAL and EVALSHA for the keys of {@link #keyOf}, if not null. */
         @Nullable
         UnaryOperator<List<String>> scripts;
@@ -142,7 +146,8 @@ final class FakeCluster {
                     yield List.of("maxmemory_policy:volatile-lru", "evicted_keys:" + evicted);
                 }
                 case "EVALSHA" -> execute(Slots.of(command.get(3)));
-                case "CLUSTER" -> List.of(topology());
+                case "CLUSTER" -> List.of(view != null ? view : topology());
+                case "TIME" -> List.of("100", "0");
                 case "ASKING" -> {
                     asking = true;
                     yield List.of("OK");
