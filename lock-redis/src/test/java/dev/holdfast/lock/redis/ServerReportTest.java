@@ -13,11 +13,11 @@ class ServerReportTest {
     @ParameterizedTest
     @CsvSource({
         "false, ERR ACL failure in script: User app has no permissions to run the 'info' command",
-        "false, @user_script: 22: The user executing the script can't run this command or subcommand",
+        "false, =[C]: -1: The user executing the script can't run this command or subcommand",
         "false, ERR Unknown Redis command called from script",
         "false, ERR Unknown command called from script",
         "false, user_script:1: ERR This Redis command is not allowed from script",
-        "true, ERR Script attempted to access keys that do not hash to the same slot",
+        "true, ERR Attempted to access a non local key in a cluster node",
         "true, CROSSSLOT Keys in request don't hash to the same slot",
         "true, OOM command not allowed",
         "true, LOADING Redis is loading the dataset in memory"
