@@ -1,10 +1,8 @@
 package dev.holdfast.bench.report;
 
 import static dev.holdfast.bench.subject.Subject.HOLDFAST;
-import static dev.holdfast.bench.subject.Subject.REDISSON;
 
 import dev.holdfast.bench.report.Figures.WorkFigures;
-import dev.holdfast.bench.subject.Subject;
 import dev.holdfast.bench.subject.Use;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,11 +75,10 @@ public final class VirtualTable {
     }
 
     private static String rateAndRatio(WorkFigures work) {
-        double ours = rate(work, HOLDFAST);
-        return Numbers.brief(ours) + " (" + Numbers.brief(ours / rate(work, REDISSON)) + ")";
-    }
-
-    private static double rate(WorkFigures work, Subject library) {
-        return work.contenders().getOrDefault(library.title(), new Sample()).get(Metric.THROUGHPUT);
+        double rate =
+                work.contenders().getOrDefault(HOLDFAST.title(), new Sample()).get(Metric.THROUGHPUT);
+        double ratio =
+                work.ratios().isEmpty() ? Double.NaN : work.ratios().getFirst().median();
+        return Numbers.brief(rate) + " (" + Numbers.brief(ratio) + ")";
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.holdfast.bench.report.Figures.CurveFigures;
 import dev.holdfast.bench.report.Figures.WorkFigures;
+import dev.holdfast.bench.subject.Subject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -114,12 +115,19 @@ final class PagesTest {
     @Test
     void thePerformancePageShowsVirtualThreadsAsMultiplesOfRedisson() throws IOException {
         Figures figures = new Figures();
-        add(figures, "virtual-lock-own-1", Metric.THROUGHPUT, Map.of("Holdfast", 3_000, "Redisson", 4_000));
-        add(figures, "virtual-lock-one-200", Metric.THROUGHPUT, Map.of("Holdfast", 90_000, "Redisson", 2_000));
+        figures.works().add(besideRedisson("virtual-lock-own-1", 3_000, 4_000));
+        figures.works().add(besideRedisson("virtual-lock-one-200", 90_000, 2_000));
         assertThat(overview(figures)).contains("- Lock, separate names, 1 virtual thread: 25 % slower than Redisson");
         assertThat(Files.readString(directory.resolve(Pages.PERFORMANCE)))
                 .contains("| virtual threads | 1 | 200 |\n")
                 .contains("| Lock, separate names | 3 000 (0.75) |  |\n| Lock, one name |  | 90 000 (45.0) |\n");
+    }
+
+    private static WorkFigures besideRedisson(String work, int ours, int theirs) {
+        Map<String, List<Sample>> rounds = Map.of(
+                "Holdfast", List.of(new Sample().with(Metric.THROUGHPUT, ours)),
+                "Redisson", List.of(new Sample().with(Metric.THROUGHPUT, theirs)));
+        return WorkFigures.of(work, "", rounds, List.of(Expectation.beside(Subject.REDISSON)));
     }
 
     @Test
