@@ -53,7 +53,7 @@ final class CarrierAudit {
     private final Set<String> findings = new TreeSet<>();
     private int pinnedWaits;
 
-    /** @param args a {@link ClientLibrary} and its URI, or the URIs of a quorum */
+    /** Audits one client. The arguments are a {@link ClientLibrary} and its URI, or the URIs of a quorum. */
     public static void main(String[] args) throws Exception {
         Thread.ofPlatform().daemon().start(CarrierAudit::endWithTheParent);
         CarrierAudit audit = new CarrierAudit();

@@ -47,13 +47,16 @@ final class ReachableMutexes {
 
         /** Runs the body while this thread holds the mutex. */
         void hold(Runnable body) {
-            if (object instanceof StampedLock stamped) hold(stamped.asWriteLock(), body);
-            else if (object instanceof ReentrantReadWriteLock both) hold(both.writeLock(), body);
-            else if (object instanceof Lock lock) hold(lock, body);
-            else
-                synchronized (object) {
-                    body.run();
+            switch (object) {
+                case StampedLock stamped -> hold(stamped.asWriteLock(), body);
+                case ReentrantReadWriteLock both -> hold(both.writeLock(), body);
+                case Lock lock -> hold(lock, body);
+                default -> {
+                    synchronized (object) {
+                        body.run();
+                    }
                 }
+            }
         }
 
         private static void hold(Lock lock, Runnable body) {
