@@ -86,16 +86,17 @@ public final class Rehearsal {
                         + bulk("standalone");
             case "SUBSCRIBE", "UNSUBSCRIBE" ->
                 "*3\r\n" + bulk(command.get(0).toLowerCase(Locale.ROOT)) + bulk(last) + ":1\r\n";
-            case "EVAL", "EVALSHA" -> ofScript(Integer.parseInt(command.get(2)), command.size(), last);
+            case "EVAL", "EVALSHA" -> ofScript(Integer.parseInt(command.get(2)), command, last);
             default -> "+OK\r\n";
         };
     }
 
-    /** As message_echo.lua, names_scan.lua, lock_leave.lua and lock_acquire.lua answer; the last argument is the number of the request. */
-    private static String ofScript(int keys, int words, String request) {
+    /** As message_echo.lua, names_scan.lua, share_inspect.lua, lock_leave.lua and lock_acquire.lua answer; the last argument is the number of the request. */
+    private static String ofScript(int keys, List<String> words, String request) {
         if (request.startsWith("echo ")) return array("1", "0", request);
         if (keys == 0) return array("0", request);
-        return words - 3 - keys == 2 ? bulk("1 " + request) : array("1", "1", request);
+        if (words.get(3 + keys).matches("\\d+")) return array("1", "", "", "0", "1", request);
+        return words.size() - 3 - keys == 2 ? bulk("1 " + request) : array("1", "1", request);
     }
 
     private static String array(String... parts) {
