@@ -23,7 +23,7 @@ final class StoreLeases {
     /** The lease that began last. */
     private @Nullable StoreLease latest;
 
-    /** A lower bound for the deadlines of several leases. It stays valid because those only move to later times. */
+    /** A lower bound for the deadlines of several leases. A deadline that moves to an earlier time has to be reported. */
     private @Nullable Deadline first;
 
     private int permits;
@@ -44,7 +44,8 @@ final class StoreLeases {
         permits += storeLease.owner.mode().weight();
     }
 
-    private void lowerBound(StoreLease storeLease) {
+    /** Makes the bound cover the present deadline of this lease. */
+    void lowerBound(StoreLease storeLease) {
         Deadline deadline = storeLease.deadline();
         if (first == null || first.isAfter(deadline)) first = deadline;
     }

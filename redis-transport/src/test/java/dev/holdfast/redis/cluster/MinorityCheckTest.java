@@ -7,6 +7,7 @@ import dev.holdfast.redis.cluster.FakeCluster.FakeNode;
 import dev.holdfast.redis.testing.CutOffs;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** A primary refuses a renewal with CLUSTERDOWN. Its clock shows 100 s, and the failed nodes have last replied at 94 s. */
@@ -15,6 +16,11 @@ class MinorityCheckTest {
     private final FakeCluster cluster = new FakeCluster();
 
     private List<CutOffs.CutOff> refusedRenewal(int failedPrimaries, boolean hasReplicaFailed) {
+        return refusedRenewal(failedPrimaries, hasReplicaFailed, view -> view);
+    }
+
+    private List<CutOffs.CutOff> refusedRenewal(
+            int failedPrimaries, boolean hasReplicaFailed, UnaryOperator<String> edit) {
         CutOffs holder = new CutOffs();
         var _ = cluster.transport.subscribe(Keys.channel("a"), _ -> {}, holder.onResumed(() -> {}));
         StringBuilder view = new StringBuilder();
@@ -26,7 +32,7 @@ class MinorityCheckTest {
         view.append("id4 %s@1 %s id0 0 94000 1 connected"
                 .formatted(cluster.spare.address, hasReplicaFailed ? "slave,fail?" : "slave"));
         FakeNode primary = cluster.nodes.getFirst();
-        primary.view = view.toString();
+        primary.view = edit.apply(view.toString());
         primary.error = "CLUSTERDOWN The cluster is down";
         var renewal = cluster.renew(0);
         cluster.advance(100);
@@ -45,6 +51,22 @@ class MinorityCheckTest {
     @Test
     void aPrimaryThatReachesItsReplicaHasNoRival() {
         assertThat(refusedRenewal(3, false)).isEmpty();
+    }
+
+    @Test
+    void aPrimaryThatReachesBothAgainHasNoUnreplicatedRenewals() {
+        assertThat(refusedRenewal(0, false)).singleElement().returns(Duration.ZERO, CutOffs.CutOff::since);
+    }
+
+    @Test
+    void aDemotedPrimaryGivesNoRenewalsBack() {
+        assertThat(refusedRenewal(0, false, view -> view.replace("myself,master", "myself,slave")))
+                .isEmpty();
+    }
+
+    @Test
+    void norDoesOneThatHasJustStarted() {
+        assertThat(refusedRenewal(0, false, view -> view.replace("94000", "0"))).isEmpty();
     }
 
     @Test
