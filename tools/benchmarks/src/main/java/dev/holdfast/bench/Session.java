@@ -190,7 +190,7 @@ final class Session implements AutoCloseable {
     }
 
     /** Opens a proxy that adds this latency, and returns its address. */
-    private String delayed(double millis) {
+    private String delayed(String uri, double millis) {
         ServerUri given = ServerUri.parse(uri);
         Address server = given.plainServer().orElseThrow();
         DelayProxy proxy = new DelayProxy(
@@ -226,8 +226,21 @@ final class Session implements AutoCloseable {
     }
 
     private WorkFigures measure(Work work) throws Exception {
-        try (TrialContext context =
-                new TrialContext(routes.computeIfAbsent(work.delay(), this::delayed), meter, jvms)) {
+        if (work.needsReplica()) return measureWithReplica(work);
+        String route = routes.computeIfAbsent(work.delay(), millis -> delayed(uri, millis));
+        try (TrialContext context = new TrialContext(route, meter, jvms)) {
+            return measure(work, context);
+        }
+    }
+
+    /** On servers of its own, because replication would add to the costs of all later works. */
+    private WorkFigures measureWithReplica(Work work) throws Exception {
+        try (LocalRedis primary = LocalRedis.start("--repl-diskless-sync-delay", "0");
+                LocalRedis _ = LocalRedis.start("--replicaof", primary.host(), Integer.toString(primary.port()));
+                Meter ofPrimary = new Meter(primary.uri());
+                TrialContext context = new TrialContext(delayed(primary.uri(), work.delay()), ofPrimary, jvms)) {
+            if (!primary.command("WAIT", "1", "5000").equals("1"))
+                throw new IllegalStateException("the replica has not connected");
             return measure(work, context);
         }
     }

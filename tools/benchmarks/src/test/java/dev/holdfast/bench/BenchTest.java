@@ -144,6 +144,14 @@ final class BenchTest {
 
     @Tag("demo")
     @Test
+    void aDurableWorkGetsAReplica() {
+        int code = run("--quick", "--rounds=1", "--millis=20", "--only=durable-mix");
+        assertThat(code).as(out.toString() + err).isZero();
+        assertThat(out.toString()).contains("durable-mix").doesNotContain("not measured");
+    }
+
+    @Tag("demo")
+    @Test
     void oneWorkRunsWithTheChosenLibraries(@TempDir Path directory) throws Exception {
         int code = run(
                 "--rounds=1",

@@ -4,9 +4,13 @@ import dev.holdfast.Holdfast;
 import dev.holdfast.HoldfastQuorum;
 import dev.holdfast.counter.AtomicCounter;
 import dev.holdfast.counter.BoundedCounter;
+import dev.holdfast.counter.CounterOptions;
+import dev.holdfast.counter.id.IdOptions;
+import dev.holdfast.counter.id.IdSequence;
 import dev.holdfast.counter.rate.RateLimit;
 import dev.holdfast.lock.DistributedLock;
 import dev.holdfast.lock.DistributedSemaphore;
+import dev.holdfast.lock.Durability;
 import dev.holdfast.lock.LeaseOptions;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
@@ -41,6 +45,11 @@ record HoldfastLibrary(Holdfast holdfast, LeaseOptions options, Runnable disconn
 
     /** Long, because several JVMs start at once and none may fail for that reason. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private static final Durability ONE_REPLICA = Durability.replicas(1, Use.REPLICA_TIMEOUT);
+    private static final LeaseOptions DURABLE_LEASE = LeaseOptions.defaults().withDurability(ONE_REPLICA);
+    private static final CounterOptions DURABLE_CHANGE =
+            CounterOptions.defaults().withDurability(ONE_REPLICA);
 
     private HoldfastLibrary(Holdfast holdfast) {
         this(holdfast, LeaseOptions.defaults(), () -> {});
@@ -189,6 +198,35 @@ record HoldfastLibrary(Holdfast holdfast, LeaseOptions options, Runnable disconn
             }
             case RATE_LIMITER -> holdfast.rateLimiter(name, RateLimit.perSecond(Use.RATE_PER_SECOND))::tryAcquire;
             case IDS -> holdfast.ids(name)::next;
+            case STRICT_IDS -> IdSequence.on(holdfast.counters(), name, IdOptions.strict())::next;
+            case EXACTLY_ONCE_COUNTER ->
+                holdfast.counter(name, CounterOptions.defaults().withExactlyOnce(true))::increment;
+            case DURABLE_SEMAPHORE -> {
+                DistributedSemaphore semaphore =
+                        holdfast.semaphore(name, Use.MANY_PERMITS).withOptions(DURABLE_LEASE);
+                yield () -> {
+                    var permits = semaphore.acquire(Use.anyWeight());
+                    Thread.sleep(Use.DURABLE_HOLD_MILLIS);
+                    permits.close();
+                };
+            }
+            case DURABLE_LOCK -> acquireAndRelease(holdfast.lock(name, DURABLE_LEASE));
+            case DURABLE_READ_LOCK ->
+                acquireAndRelease(holdfast.readWriteLock(name).readLock().withOptions(DURABLE_LEASE));
+            case DURABLE_COUNTER -> holdfast.counter(name, DURABLE_CHANGE)::increment;
+            case DURABLE_COUNTER_MIX -> {
+                AtomicCounter counter = holdfast.counter(name, DURABLE_CHANGE);
+                yield Use.anyOf(
+                        counter::increment,
+                        () -> counter.compareAndSet(-1, 0),
+                        () -> counter.expireAfter(Duration.ofHours(1)));
+            }
+            case DURABLE_RESERVATION -> {
+                BoundedCounter stock = holdfast.counters().bounded(name, -Use.BOUND, 0, DURABLE_CHANGE);
+                yield () -> stock.reserve(1, Duration.ofMillis(LEASE_MILLIS))
+                        .orElseThrow()
+                        .commit();
+            }
         };
     }
 

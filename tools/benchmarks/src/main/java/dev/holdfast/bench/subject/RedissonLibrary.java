@@ -6,9 +6,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.redisson.Redisson;
+import org.redisson.api.BatchOptions;
 import org.redisson.api.RAtomicLong;
+import org.redisson.api.RAtomicLongAsync;
+import org.redisson.api.RBatch;
 import org.redisson.api.RIdGenerator;
 import org.redisson.api.RLock;
 import org.redisson.api.RPermitExpirableSemaphore;
@@ -73,7 +77,7 @@ record RedissonLibrary(RedissonClient client, boolean fair) implements Library {
             }
             case READ_LOCK -> lockAndUnlock(client.getReadWriteLock(name).readLock());
             case WRITE_LOCK -> lockAndUnlock(client.getReadWriteLock(name).writeLock());
-            case COUNTER -> client.getAtomicLong(name)::incrementAndGet;
+            case COUNTER, STRICT_IDS, EXACTLY_ONCE_COUNTER -> client.getAtomicLong(name)::incrementAndGet;
             case COUNTER_READ -> {
                 client.getAtomicLong(name).incrementAndGet();
                 yield client.getAtomicLong(name)::get;
@@ -84,7 +88,60 @@ record RedissonLibrary(RedissonClient client, boolean fair) implements Library {
                 generator.tryInit(1, 5_000);
                 yield generator::nextId;
             }
+            case DURABLE_SEMAPHORE -> {
+                RPermitExpirableSemaphore semaphore = client.getPermitExpirableSemaphore(name);
+                semaphore.trySetPermits(Use.MANY_PERMITS);
+                Action replicate = durableIncrement(name + ":marker");
+                yield () -> {
+                    List<String> permits = semaphore.acquire(Use.anyWeight(), LEASE_MILLIS, TimeUnit.MILLISECONDS);
+                    replicate.run();
+                    Thread.sleep(Use.DURABLE_HOLD_MILLIS);
+                    semaphore.release(permits);
+                };
+            }
+            case DURABLE_LOCK -> durably(client.getLock(name), name);
+            case DURABLE_READ_LOCK -> durably(client.getReadWriteLock(name).readLock(), name);
+            case DURABLE_COUNTER -> durableIncrement(name);
+            case DURABLE_COUNTER_MIX ->
+                Use.anyOf(
+                        durableIncrement(name),
+                        durableChange(name, counter -> counter.compareAndSetAsync(-1, 0)),
+                        durableChange(name, counter -> counter.expireAsync(Duration.ofHours(1))));
+            // Redisson has no reservations. Two changes are the least that they take.
+            case DURABLE_RESERVATION -> {
+                Action change = durableIncrement(name);
+                yield () -> {
+                    change.run();
+                    change.run();
+                };
+            }
             default -> Library.super.open(use, name);
+        };
+    }
+
+    /** A client for a single server sends no {@code WAIT} by itself, so a batch follows the acquisition. */
+    private Action durably(Lock lock, String name) {
+        Action replicate = durableIncrement(name + ":marker");
+        return () -> {
+            lock.lock();
+            try {
+                replicate.run();
+            } finally {
+                lock.unlock();
+            }
+        };
+    }
+
+    private Action durableIncrement(String name) {
+        return durableChange(name, RAtomicLongAsync::incrementAndGetAsync);
+    }
+
+    /** A batch of one change and a {@code WAIT}. */
+    private Action durableChange(String name, Function<RAtomicLongAsync, CompletionStage<?>> change) {
+        return () -> {
+            RBatch batch = client.createBatch(BatchOptions.defaults().sync(1, Use.REPLICA_TIMEOUT));
+            var _ = change.apply(batch.getAtomicLong(name));
+            if (batch.execute().getSyncedSlaves() < 1) throw new IllegalStateException("no replica has the change");
         };
     }
 

@@ -73,6 +73,11 @@ public record Work(
         return id.contains("jvms") || id.startsWith("paused-waiter");
     }
 
+    /** Whether its calls wait for a replica. */
+    public boolean needsReplica() {
+        return id.startsWith("durable-");
+    }
+
     Work plan(UnaryOperator<RoundPlan> own) {
         return new Work(id, title, delay, contenders, expectations, own);
     }

@@ -15,6 +15,7 @@ import dev.holdfast.bench.report.Metric;
 import dev.holdfast.bench.report.Numbers;
 import dev.holdfast.bench.report.VirtualTable;
 import dev.holdfast.bench.subject.Subject;
+import dev.holdfast.bench.subject.Use;
 import dev.holdfast.bench.trial.Work.Contender;
 import java.time.Duration;
 import java.util.List;
@@ -203,6 +204,23 @@ public final class Works {
                                 1,
                                 Operation.limiterBatch(50_000))
                         .expect(beside(REDISSON).atLeast(0.9)),
+                distant("strict-ids", "Strict ids", Operation.use(Use.STRICT_IDS), 7)
+                        .expect(beside(REDISSON).atLeast(0.85)),
+                distant("exactly-once", "Exactly-once increments", Operation.use(Use.EXACTLY_ONCE_COUNTER), 7)
+                        .expect(beside(REDISSON).atLeast(0.85)),
+                distant("durable-permits", "Durable permits, held for 20 ms", Operation.use(Use.DURABLE_SEMAPHORE), 7)
+                        .expect(beside(REDISSON).atLeast(0.9)),
+                distant("durable-mix", "Mixed durable calls of one counter", Operation.use(Use.DURABLE_COUNTER_MIX), 7)
+                        .expect(beside(REDISSON).atLeast(0.7)),
+                distant("durable-increments", "Durable increments", Operation.use(Use.DURABLE_COUNTER), 100)
+                        .expect(beside(REDISSON).atLeast(0.7)),
+                distant("durable-locks", "Durable locks, one per thread", Operation.useOwn(Use.DURABLE_LOCK), 7),
+                distant("durable-readers", "Durable read lock", Operation.use(Use.DURABLE_READ_LOCK), 7),
+                distant(
+                        "durable-reservations",
+                        "Durable reservations and commits",
+                        Operation.use(Use.DURABLE_RESERVATION),
+                        7),
                 Work.of("read", "Read lock, 16 threads")
                         .by(Load.of(16, Operation.use(READ_LOCK)), REDISSON, HOLDFAST, HOLDFAST_REDISSON)
                         .expect(beside(REDISSON).atLeast(5)),
@@ -312,6 +330,15 @@ public final class Works {
                 .by(Load.of(threads, operation), REDISSON, HOLDFAST)
                 .delayed(1)
                 .plan(usual -> usual.compilingLonger(3));
+    }
+
+    /** Blocking calls of a distant server, whose rate shows how many round trips each takes. */
+    private static Work distant(String id, String title, Operation operation, int delayMillis) {
+        return Work.of(id, title + ", " + threads(24))
+                .by(Load.of(24, operation), REDISSON, HOLDFAST)
+                .delayed(delayMillis)
+                .expect(beside(REDISSON))
+                .plan(RoundPlan::longer);
     }
 
     private static Work retained(int threads) {
