@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.holdfast.lock.BackendUnavailableException;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.spi.Copies;
-import dev.holdfast.lock.testing.VirtualTime;
 import dev.holdfast.redis.ServerErrors;
 import dev.holdfast.redis.Waited;
 import java.time.Duration;
@@ -24,21 +23,12 @@ class ReplicationWaitsTest {
 
     private final List<Connection> opened = new ArrayList<>();
     private List<String> refusedNext = List.of();
-    private final VirtualTime time = new VirtualTime();
-    private boolean isFull;
-    private boolean isDistant;
-    private final ReplicationWaits waits = new ReplicationWaits(
-            extraTimeout -> {
-                if (isFull)
-                    return CompletableFuture.failedFuture(BackendUnavailableException.transientFailure("full", null));
-                Connection connection = new Connection(extraTimeout);
-                connection.refused = refusedNext;
-                // Only a queue's main connection is asked for its number when it opens.
-                connection.known = isDistant;
-                opened.add(connection);
-                return CompletableFuture.completedFuture(connection);
-            },
-            time);
+    private final ReplicationWaits waits = new ReplicationWaits(extraTimeout -> {
+        Connection connection = new Connection(extraTimeout);
+        connection.refused = refusedNext;
+        opened.add(connection);
+        return CompletableFuture.completedFuture(connection);
+    });
 
     /** A command that was sent, and its future reply. */
     private record Sent(String text, CompletableFuture<List<String>> reply) {}
@@ -171,79 +161,6 @@ class ReplicationWaitsTest {
         assertThat(opened.get(0).texts()).contains("EVAL d");
     }
 
-    /** Lets the queue learn that a batch takes 100 ms, and leaves one in flight on the main connection. */
-    private void beDistantAndBusy() {
-        for (int i = 0; i < 20; i++) {
-            run("warm", TWO);
-            time.advance(Duration.ofMillis(100));
-            opened.getFirst().answer("2");
-        }
-        isDistant = true;
-        run("a", TWO);
-    }
-
-    /** Runs a script, and waits until its batch is due. */
-    private CompletableFuture<Waited> overlap(String script) {
-        CompletableFuture<Waited> waited = run(script, TWO);
-        time.advance(Duration.ofMillis(25));
-        return waited;
-    }
-
-    @Test
-    void atADistantServerABatchOverlapsWithAWaitOfItsOwn() {
-        beDistantAndBusy();
-        CompletableFuture<Waited> second = run("b", TWO);
-        run("c", TWO);
-        assertThat(opened).hasSize(1);
-        time.advance(Duration.ofMillis(25));
-        assertThat(opened.get(1).texts()).containsExactly("CLIENT ID", "EVAL b", "EVAL c", "WAIT 2 1000", "CLIENT ID");
-        opened.get(0).answer("2");
-        assertThat(second).isNotDone();
-        opened.get(1).answer("0");
-        assertThat(second.join().reached()).isEqualTo(new Copies(0, false));
-    }
-
-    @Test
-    void aConnectionHasOneWaitInFlightAndThereAreFourAtMost() {
-        beDistantAndBusy();
-        for (int i = 0; i < 10; i++) overlap("b");
-        assertThat(opened)
-                .hasSize(4)
-                .allSatisfy(each -> assertThat(each.texts()).containsOnlyOnce("WAIT 2 1000"));
-        waits.close();
-        assertThat(opened).allMatch(each -> each.closed);
-    }
-
-    @Test
-    void aReconnectOfASpareConnectionIsAnUnknownOutcomeAndClosesIt() {
-        beDistantAndBusy();
-        CompletableFuture<Waited> waited = overlap("b");
-        Connection spare = opened.get(1);
-        spare.sent.getFirst().reply.complete(List.of("6"));
-        spare.answer("2");
-        assertThat(failure(waited)).isInstanceOf(OutcomeUnknownException.class);
-        assertThat(spare.closed).isTrue();
-    }
-
-    @Test
-    void anUnusedSpareConnectionIsClosed() {
-        beDistantAndBusy();
-        overlap("b");
-        opened.forEach(each -> each.answer("2"));
-        time.advance(Duration.ofSeconds(5));
-        assertThat(opened).map(each -> each.closed).containsExactly(false, true);
-    }
-
-    @Test
-    void aServerThatRefusesSpareConnectionsFailsNoCall() {
-        beDistantAndBusy();
-        isFull = true;
-        CompletableFuture<Waited> waited = overlap("b");
-        opened.getFirst().answer("2");
-        opened.getFirst().answer("2");
-        assertThat(waited).isCompleted();
-    }
-
     @Test
     void eachDurabilityRequirementHasItsOwnQueue() {
         run("a", TWO);
@@ -304,12 +221,10 @@ class ReplicationWaitsTest {
     @Test
     void aFailedConnectIsRepeatedForTheNextScript() {
         List<CompletableFuture<CommandConnection>> attempts = new ArrayList<>();
-        ReplicationWaits late = new ReplicationWaits(
-                extraTimeout -> {
-                    attempts.add(new CompletableFuture<>());
-                    return attempts.get(attempts.size() - 1);
-                },
-                time);
+        ReplicationWaits late = new ReplicationWaits(extraTimeout -> {
+            attempts.add(new CompletableFuture<>());
+            return attempts.get(attempts.size() - 1);
+        });
         ReplicationWaits.ScriptCall call = new ReplicationWaits.ScriptCall("a", List.of("key"), List.of(), false);
         CompletableFuture<Waited> first = late.run(call, TWO, SECOND).toCompletableFuture();
         BackendUnavailableException away = BackendUnavailableException.transientFailure("away", null);
