@@ -75,7 +75,8 @@ class SharedMutexesTest {
             "InMemoryFenceGate: ConcurrentHashMap",
             "InMemoryFenceGate: ReentrantLock",
             "OccupancySnapshot: ReentrantLock",
-            "Part: ReentrantLock");
+            "Part: ReentrantLock",
+            "SagaRunner: ConcurrentHashMap");
 
     @Test
     void eachMutexOfTheJdkIsReviewed() throws IOException {
