@@ -125,6 +125,9 @@ final class FakeCluster {
         @Nullable
         UnaryOperator<List<String>> scripts;
 
+        /** Further lines of {@code INFO}. */
+        String replication = "";
+
         FakeNode(int number) {
             address = FakeNetwork.address(number);
             link = network.add(address, this::reply);
@@ -143,7 +146,7 @@ final class FakeCluster {
                 }
                 case "INFO" -> {
                     if (command.contains("stats")) evictionPolls++;
-                    yield List.of("maxmemory_policy:volatile-lru", "evicted_keys:" + evicted);
+                    yield List.of("maxmemory_policy:volatile-lru", "evicted_keys:" + evicted, replication);
                 }
                 case "EVALSHA" -> execute(Slots.of(command.get(3)));
                 case "CLUSTER" -> List.of(view != null ? view : topology());

@@ -7,22 +7,23 @@ import dev.holdfast.redis.cluster.FakeCluster.FakeNode;
 import dev.holdfast.redis.testing.CutOffs;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A primary refuses a renewal with CLUSTERDOWN. Its clock shows 100 s, and the failed nodes have last replied at 94 s. */
 class MinorityCheckTest {
 
     private final FakeCluster cluster = new FakeCluster();
+    private final FakeNode primary = cluster.nodes.getFirst();
+    private final CutOffs holder = new CutOffs();
 
-    private List<CutOffs.CutOff> refusedRenewal(int failedPrimaries, boolean hasReplicaFailed) {
-        return refusedRenewal(failedPrimaries, hasReplicaFailed, view -> view);
+    @BeforeEach
+    void subscribe() {
+        var _ = cluster.transport.subscribe(Keys.channel("a"), _ -> {}, holder.onResumed(() -> {}));
     }
 
-    private List<CutOffs.CutOff> refusedRenewal(
-            int failedPrimaries, boolean hasReplicaFailed, UnaryOperator<String> edit) {
-        CutOffs holder = new CutOffs();
-        var _ = cluster.transport.subscribe(Keys.channel("a"), _ -> {}, holder.onResumed(() -> {}));
+    private List<CutOffs.CutOff> refusedRenewal(int failedPrimaries, boolean hasReplicaFailed) {
+        holder.all.clear();
         StringBuilder view = new StringBuilder();
         for (int i = 0; i < 4; i++) {
             String flags = i == 0 ? "myself,master" : i <= failedPrimaries ? "master,fail?" : "master";
@@ -31,12 +32,12 @@ class MinorityCheckTest {
         }
         view.append("id4 %s@1 %s id0 0 94000 1 connected"
                 .formatted(cluster.spare.address, hasReplicaFailed ? "slave,fail?" : "slave"));
-        FakeNode primary = cluster.nodes.getFirst();
-        primary.view = edit.apply(view.toString());
+        primary.view = view.toString();
         primary.error = "CLUSTERDOWN The cluster is down";
         var renewal = cluster.renew(0);
         cluster.advance(100);
         assertThat(renewal).isCompletedExceptionally();
+        cluster.advance(500);
         return holder.all;
     }
 
@@ -53,20 +54,25 @@ class MinorityCheckTest {
         assertThat(refusedRenewal(3, false)).isEmpty();
     }
 
+    private void replicated(int ofPrimary, int ofReplica) {
+        primary.replication = "slave0:ip=127.0.0.1,port=1,state=online,offset=%d,lag=0\r\nmaster_repl_offset:%d"
+                .formatted(ofReplica, ofPrimary);
+    }
+
     @Test
-    void aPrimaryThatReachesBothAgainHasNoUnreplicatedRenewals() {
+    void renewalsCountAgainOnceThePrimaryHasItsMajorityAndAReplicaHasThem() {
+        replicated(500, 100);
+        assertThat(refusedRenewal(3, true)).hasSize(1);
+        assertThat(refusedRenewal(0, false)).as("while only the bus has healed").isEmpty();
+        replicated(900, 500);
         assertThat(refusedRenewal(0, false)).singleElement().returns(Duration.ZERO, CutOffs.CutOff::since);
     }
 
     @Test
-    void aDemotedPrimaryGivesNoRenewalsBack() {
-        assertThat(refusedRenewal(0, false, view -> view.replace("myself,master", "myself,slave")))
-                .isEmpty();
-    }
-
-    @Test
-    void norDoesOneThatHasJustStarted() {
-        assertThat(refusedRenewal(0, false, view -> view.replace("94000", "0"))).isEmpty();
+    void theyDoNotIfThePrimaryHidItsOffset() {
+        assertThat(refusedRenewal(3, true)).hasSize(1);
+        replicated(900, 900);
+        assertThat(refusedRenewal(0, false)).isEmpty();
     }
 
     @Test
