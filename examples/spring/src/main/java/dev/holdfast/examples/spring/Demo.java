@@ -3,6 +3,7 @@ package dev.holdfast.examples.spring;
 import dev.holdfast.rig.ChildJvm;
 import dev.holdfast.rig.LocalRedis;
 import java.io.IOException;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,7 +13,7 @@ import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.data.redis.core.StringRedisTemplate;
 
-/** {@code ./demo spring}: a Redis of its own, three instances, and at the end who did what. */
+/** {@code ./demo spring}: a Redis and a database of its own, three instances, and at the end who did what. */
 final class Demo {
 
     private static final int INSTANCES = 3;
@@ -22,9 +23,10 @@ final class Demo {
     private static final String HELP = """
         Usage: ./demo spring
 
-        Starts a Redis and three instances of a small Spring Boot application. All three try to pay the same 60
-        orders (@Locked), share a limit of two concurrent calls to a payment gateway (@Permits), and schedule a report
-        that only one of them writes each second (@RunOnce). Takes about 20 seconds. The source is in examples/spring/.
+        Starts a Redis, a database and three instances of a small Spring Boot application on virtual threads. All three
+        try to pay the same 60 orders in fenced transactions (@Locked), share a limit of two concurrent calls to a
+        payment gateway (@Permits), and schedule a report that only one of them writes each second (@RunOnce). Takes
+        about 20 seconds. The source is in examples/spring/.
 
         Exit codes: 0 if all checks passed, 1 if a check failed, 2 for an invalid option.
         """;
@@ -32,7 +34,7 @@ final class Demo {
     private Demo() {}
 
     /** @param args {@code demo}, and what the user typed behind {@code ./demo spring} */
-    static int run(String[] args) throws IOException, InterruptedException {
+    static int run(String[] args) throws IOException, InterruptedException, SQLException {
         if (args.length == 1) return run();
         boolean help = args[1].equals("--help") || args[1].equals("-h");
         if (help) System.out.print(HELP);
@@ -40,13 +42,13 @@ final class Demo {
         return help ? 0 : 2;
     }
 
-    private static int run() throws IOException, InterruptedException {
+    private static int run() throws IOException, InterruptedException, SQLException {
         System.out.println("Starting Redis and " + INSTANCES + " instances of the shop. Each tries to pay all " + ORDERS
                 + " orders.");
         List<ChildJvm> instances = new ArrayList<>();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> instances.forEach(ChildJvm::kill)));
-        try (LocalRedis server = LocalRedis.start()) {
-            for (int i = 1; i <= INSTANCES; i++) instances.add(start("shop-" + i, server));
+        try (LocalRedis server = LocalRedis.start(); DemoDatabase database = new DemoDatabase()) {
+            for (int i = 1; i <= INSTANCES; i++) instances.add(start("shop-" + i, server, database));
             LettuceConnectionFactory connections =
                     new LettuceConnectionFactory(new RedisStandaloneConfiguration(server.host(), server.port()));
             connections.afterPropertiesSet();
@@ -65,7 +67,7 @@ final class Demo {
         for (ChildJvm instance : instances) instance.waitFor(10_000);
     }
 
-    private static ChildJvm start(String name, LocalRedis server) throws IOException {
+    private static ChildJvm start(String name, LocalRedis server, DemoDatabase database) throws IOException {
         String classPath = System.getProperty("java.class.path");
         List<String> command = new ArrayList<>(ChildJvm.SHORT_LIVED);
         // The jar of all libraries starts itself; elsewhere, as in an IDE, the classes are on the class path.
@@ -77,6 +79,7 @@ final class Demo {
                 "--shop.orders=" + ORDERS,
                 "--spring.data.redis.host=" + server.host(),
                 "--spring.data.redis.port=" + server.port()));
+        command.addAll(database.arguments());
         ChildJvm instance = ChildJvm.start(null, command);
         instance.listen(System.out::println, () -> {});
         return instance;
