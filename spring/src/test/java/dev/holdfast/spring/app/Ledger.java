@@ -1,5 +1,6 @@
 package dev.holdfast.spring.app;
 
+import dev.holdfast.lock.fence.JdbcFenceGate;
 import dev.holdfast.spring.Locked;
 import dev.holdfast.spring.RunOnce;
 import io.github.resilience4j.retry.annotation.Retry;
@@ -25,6 +26,7 @@ class Ledger {
         this.database = database;
         database.execute(
                 "create table if not exists entries (account varchar, number int, primary key (account, number))");
+        database.execute(JdbcFenceGate.inDefaultTable().ddl());
     }
 
     public int entries(String account) {
@@ -39,6 +41,12 @@ class Ledger {
         database.update("insert into entries values (?, ?)", account, number);
         beforeCommit.run();
         return number;
+    }
+
+    @Locked(value = "account:#{#account}", fenced = true)
+    @Transactional
+    public int bookFenced(String account) {
+        return book(account, () -> {});
     }
 
     @Async

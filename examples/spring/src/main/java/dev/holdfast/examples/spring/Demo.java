@@ -47,7 +47,8 @@ final class Demo {
                 + " orders.");
         List<ChildJvm> instances = new ArrayList<>();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> instances.forEach(ChildJvm::kill)));
-        try (LocalRedis server = LocalRedis.start(); DemoDatabase database = new DemoDatabase()) {
+        try (LocalRedis server = LocalRedis.start();
+                DemoDatabase database = new DemoDatabase()) {
             for (int i = 1; i <= INSTANCES; i++) instances.add(start("shop-" + i, server, database));
             LettuceConnectionFactory connections =
                     new LettuceConnectionFactory(new RedisStandaloneConfiguration(server.host(), server.port()));

@@ -29,7 +29,8 @@ public class Orders {
     @Locked(value = "order:#{#id}", fenced = true)
     @Transactional
     public void pay(int id) {
-        if (!database.queryForList("select order_id from payment where order_id = ?", id).isEmpty()) return;
+        if (!database.queryForList("select order_id from payment where order_id = ?", id)
+                .isEmpty()) return;
         gateway.charge(id);
         database.update("insert into payment values (?)", id);
         journal.did("orders paid", "paid order " + id);
