@@ -1,6 +1,7 @@
 package dev.holdfast.testing;
 
 import dev.holdfast.lock.contract.Binding;
+import dev.holdfast.lock.contract.BoundedWaitContract;
 import dev.holdfast.lock.contract.ClosingContract;
 import dev.holdfast.lock.contract.ConversionContract;
 import dev.holdfast.lock.contract.DeadWaiterContract;
@@ -133,6 +134,8 @@ class TestServerLockContracts {
     static class YieldRequest extends YieldRequestContract implements OnTestServer {}
 
     static class ScopedCall extends ScopedCallContract implements OnTestServer {}
+
+    static class BoundedWait extends BoundedWaitContract implements OnTestServer {}
 
     static class TryAfterRelease extends TryAfterReleaseContract implements OnTestServer {}
 }

@@ -1,5 +1,6 @@
 package dev.holdfast.lock.memory;
 
+import dev.holdfast.lock.contract.BoundedWaitContract;
 import dev.holdfast.lock.contract.ClosingContract;
 import dev.holdfast.lock.contract.ConversionContract;
 import dev.holdfast.lock.contract.DeadWaiterContract;
@@ -140,6 +141,8 @@ class InMemoryContracts {
     static class YieldRequest extends YieldRequestContract implements InMemory {}
 
     static class ScopedCall extends ScopedCallContract implements InMemory {}
+
+    static class BoundedWait extends BoundedWaitContract implements InMemory {}
 
     static class TryAfterRelease extends TryAfterReleaseContract implements InMemory {}
 }

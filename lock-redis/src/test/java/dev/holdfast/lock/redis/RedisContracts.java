@@ -1,5 +1,6 @@
 package dev.holdfast.lock.redis;
 
+import dev.holdfast.lock.contract.BoundedWaitContract;
 import dev.holdfast.lock.contract.ClosingContract;
 import dev.holdfast.lock.contract.ConversionContract;
 import dev.holdfast.lock.contract.DeadWaiterContract;
@@ -168,6 +169,8 @@ class RedisContracts {
 
     @Tag("long")
     static class ScopedCall extends ScopedCallContract implements OnRedis {}
+
+    static class BoundedWait extends BoundedWaitContract implements OnRedis {}
 
     @Tag("long")
     static class TryAfterRelease extends TryAfterReleaseContract implements OnRedis {}
