@@ -7,7 +7,7 @@
 
 services:
   redis:
-    image: redis:7.4
+    image: redis:8.6
     # Nothing is worth keeping.
     command: [redis-server, --save, '', --appendonly, 'no']
     # The ports of all services, published on localhost only.
@@ -35,7 +35,7 @@ services:
         condition: service_healthy
 
   prometheus:
-    image: prom/prometheus:v2.55.1
+    image: prom/prometheus:v3.13.3
     command:
       - --config.file=/etc/holdfast/compose/prometheus.yml
       - --storage.tsdb.path=/prometheus

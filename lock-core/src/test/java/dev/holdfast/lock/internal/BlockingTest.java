@@ -93,7 +93,7 @@ class BlockingTest {
     /** As {@link CompletableFuture#join} does: one of the queued tasks would be run by the thread that waits. */
     @Test
     void aWaitingWorkerRunsNoOtherTaskOnItsStack() throws Exception {
-        assumeTrue(ForkJoinPool.getCommonPoolParallelism() > 1, "asynchronous stages do not use the common pool");
+        assumeTrue(ForkJoinPool.getCommonPoolParallelism() > 1, "the common pool has only one worker");
         AtomicReference<Thread> waiting = new AtomicReference<>();
         AtomicBoolean nested = new AtomicBoolean();
         CompletableFuture<Integer> waited = CompletableFuture.supplyAsync(() -> {

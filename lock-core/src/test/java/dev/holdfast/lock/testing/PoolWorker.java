@@ -21,9 +21,9 @@ public final class PoolWorker {
 
     private PoolWorker() {}
 
-    /** With fewer processors the JDK starts a thread for each asynchronous stage instead. */
+    /** Another worker has to run the queued tasks. */
     public static void assumeCommonPool() {
-        assumeTrue(ForkJoinPool.getCommonPoolParallelism() > 1, "asynchronous stages do not use the common pool");
+        assumeTrue(ForkJoinPool.getCommonPoolParallelism() > 1, "the common pool has only one worker");
     }
 
     /** Number of other tasks that ran on the worker's stack during the call. */
