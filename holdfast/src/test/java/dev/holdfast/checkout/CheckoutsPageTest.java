@@ -17,7 +17,8 @@ class CheckoutsPageTest {
     void thePageShowsExactlyTheTestedClasses() throws IOException {
         String page = Files.readString(Path.of("../docs/features/checkouts.md"));
         assertThat(JAVA.matcher(page).results().map(block -> withoutWhitespace(block.group(1))))
-                .containsExactly(source("Checkout"), source("Slots"));
+                .containsExactly(source("Checkout"));
+        assertThat(page).contains("/checkout/Slots.java)", "/checkout/ExclusiveJobs.java)");
     }
 
     private static String source(String name) throws IOException {

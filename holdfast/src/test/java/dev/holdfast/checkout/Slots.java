@@ -6,6 +6,7 @@ import dev.holdfast.counter.Reservation;
 import java.time.Duration;
 import java.util.Optional;
 
+/** A recipe of docs/features/checkouts.md: permits that any instance can extend or release by their id. */
 final class Slots {
     private final BoundedCounter counter; // thread-safe
 

@@ -6,10 +6,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.holdfast.Holdfast;
 import dev.holdfast.lock.SemaphoreSizeException;
+import dev.holdfast.rig.ManualCompiler;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.net.URLClassLoader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the recipe for fair tenants of docs/features/semaphores.md as printed. */
+/** Runs the recipe examples/recipes/TenantExports.java. */
 @Timeout(120)
 class TenantsRecipeTest {
 
@@ -42,7 +44,8 @@ class TenantsRecipeTest {
 
     @BeforeEach
     void compile(@TempDir Path classes) throws Exception {
-        loader = PrintedCode.compile(PrintedCode.page("features/semaphores.md"), classes, "TenantExports");
+        loader = ManualCompiler.load(
+                classes, "TenantExports", Files.readString(Path.of("../examples/recipes/TenantExports.java")));
         Class<?> plans = loader.loadClass("TenantExports$Plans");
         Object database = Proxy.newProxyInstance(loader, new Class<?>[] {plans}, (proxy, method, arguments) -> {
             String tenant = (String) arguments[0];
