@@ -10,28 +10,22 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The transport wrapper of {@code docs/reference/configuration.md}, as printed. */
+/** The transport wrapper of {@code examples/recipes/AuditedTransport.java}. */
 @Timeout(120)
 @Tag("long")
 class TransportRecipeTest {
 
-    private static final Pattern EXAMPLE =
-            Pattern.compile("### Intercept commands\n.*?```java\n(.*?)```", Pattern.DOTALL);
-
     @Test
     void theWrapperSeesAcquisitionsReleasesAndIncrements(@TempDir Path folder) throws Exception {
-        Matcher example = EXAMPLE.matcher(Files.readString(Path.of("../docs/reference/configuration.md")));
-        assertThat(example.find()).isTrue();
+        String code = Files.readString(Path.of("../examples/recipes/AuditedTransport.java"));
         List<String> seen = new CopyOnWriteArrayList<>();
         Consumer<String> audit = seen::add;
-        try (URLClassLoader loader = ManualCompiler.load(folder, "AuditedTransport", example.group(1));
+        try (URLClassLoader loader = ManualCompiler.load(folder, "AuditedTransport", code);
                 RedisServer server = RedisServer.start();
                 Holdfast holdfast = (Holdfast) loader.loadClass("AuditedTransport")
                         .getMethod("connect", String.class, Consumer.class)

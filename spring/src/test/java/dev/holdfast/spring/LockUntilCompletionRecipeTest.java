@@ -17,7 +17,7 @@ import org.springframework.dao.DuplicateKeyException;
 import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The lock of docs/spring/locked.md that lasts until its transaction ends, as printed. */
+/** The lock of examples/recipes/TransactionLocks.java, which lasts until its transaction ends. */
 @Tag("long")
 @Timeout(120)
 class LockUntilCompletionRecipeTest {
@@ -29,7 +29,7 @@ class LockUntilCompletionRecipeTest {
     @Test
     void theLockCoversTheCommitAndIsFreeAfterEveryOutcome(@TempDir Path classes) throws Exception {
         try (Holdfast holdfast = Holdfast.inMemory();
-                PrintedPage page = PrintedPage.compile("spring/locked.md", classes)) {
+                PrintedPage page = PrintedPage.compile(List.of(PrintedPage.recipe("TransactionLocks")), classes)) {
             Object locks = BeanUtils.instantiateClass(
                     page.loadClass("TransactionLocks").getDeclaredConstructor(Holdfast.class), holdfast);
             Runnable lock = () -> ReflectionTestUtils.invokeMethod(locks, "lockUntilCompletion", "coupon:1");

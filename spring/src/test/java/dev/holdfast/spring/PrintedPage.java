@@ -27,6 +27,11 @@ final class PrintedPage extends URLClassLoader {
         return new PrintedPage(directory);
     }
 
+    /** Reads a class of {@code examples/recipes}. */
+    static Source recipe(String name) throws IOException {
+        return new Source(name, Files.readString(Path.of("../examples/recipes", name + ".java")));
+    }
+
     static List<Source> classesOf(String page) throws IOException {
         return ManualCompiler.classesOf(Files.readString(Path.of("../docs", page)));
     }

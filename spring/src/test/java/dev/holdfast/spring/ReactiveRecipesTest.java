@@ -13,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -96,7 +97,9 @@ class ReactiveRecipesTest {
 
     @BeforeEach
     void start(@TempDir Path classes) throws Exception {
-        page = PrintedPage.compile("spring/reactive.md", classes);
+        var sources = new ArrayList<>(PrintedPage.classesOf("spring/reactive.md"));
+        sources.add(PrintedPage.recipe("ShippingApi"));
+        page = PrintedPage.compile(sources, classes);
         context.setClassLoader(page);
         context.registerBean(Holdfast.class, () -> holdfast);
         context.registerBean(AbstractReactiveTransactionManager.class, () -> new RecordedTransactions());
