@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The programs on the manual's pages about locks, fencing, semaphores and production, run as printed. */
 @Timeout(120)
@@ -56,10 +56,14 @@ final class LockPagesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"locks, SendInvoice", "other-locks, Transfer", "semaphores, GatewayCalls"})
-    void theFirstExampleOfAPageRuns(String page, String type) throws Exception {
-        try (URLClassLoader loader = compile("features/" + page + ".md", type)) {
-            method(loader, type, "main").invoke(null, (Object) new String[0]);
+    @ValueSource(strings = {"locks", "other-locks", "semaphores"})
+    void theFirstExampleOfAPageRuns(String page) throws Exception {
+        try (URLClassLoader loader = compile("features/" + page + ".md", "Program", "void main()")) {
+            var constructor = loader.loadClass("Program").getDeclaredConstructor();
+            Method main = constructor.getDeclaringClass().getDeclaredMethod("main");
+            constructor.setAccessible(true);
+            main.setAccessible(true);
+            main.invoke(constructor.newInstance());
         }
     }
 
@@ -189,7 +193,7 @@ final class LockPagesTest {
 
     @Test
     void theProductionClientFinishesItsWorkAndReleasesItsLockOnSigterm() throws Exception {
-        compile("operate/production.md", "BillingService").close();
+        compile("operate/production.md", "BillingService", "void main()").close();
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         ProcessBuilder command = new ProcessBuilder(
                         java, "-cp", classes + System.getProperty("path.separator") + CLASS_PATH, "BillingService")
@@ -214,9 +218,13 @@ final class LockPagesTest {
         }
     }
 
-    /** Compiles the block that declares this class. Only the address of Redis is changed. */
     private URLClassLoader compile(String page, String type) throws IOException {
-        String code = block(page, "java", "public class " + type + " ").replace("redis://localhost:6379", server.uri());
+        return compile(page, type, "public class " + type + " ");
+    }
+
+    /** Compiles the first block that has this text. Only the address of Redis is changed. */
+    private URLClassLoader compile(String page, String type, String text) throws IOException {
+        String code = block(page, "java", text).replace("redis://localhost:6379", server.uri());
         return ManualCompiler.load(classes, type, code);
     }
 
