@@ -1,5 +1,10 @@
 package dev.holdfast.examples.common;
 
+import java.util.Locale;
+import java.time.format.DateTimeFormatter;
+import java.time.ZoneId;
+import java.time.LocalDateTime;
+import java.nio.file.Path;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import me.tongfei.progressbar.ProgressBar;
@@ -40,6 +45,12 @@ public abstract class DemoCommand implements Callable<Integer> {
     /** The output of the command. */
     protected final PrintWriter out() {
         return spec().commandLine().getOut();
+    }
+
+    /** The default directory for the results of a run that begins now. */
+    protected static Path results(String command) {
+        DateTimeFormatter time = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT);
+        return Path.of("demo-runs", command + '-' + time.format(LocalDateTime.now(ZoneId.systemDefault())));
     }
 
     /** Shows a progress bar on standard error until it is closed; it stays as it is then. */

@@ -1,5 +1,8 @@
 package dev.holdfast.examples.common;
 
+import java.util.Base64;
+import java.nio.file.Path;
+import java.nio.file.Files;
 import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
@@ -53,8 +56,8 @@ public final class Page implements AutoCloseable {
 
     private record State(long version, JsonObject json) {}
 
-    /** The items of a series that a new visitor gets: an hour of points, two a second. */
-    private static final int KEPT = 7_500;
+    /** The items of a series that a new visitor gets: an hour of points, or ten seconds of holds on a fast machine. */
+    private static final int KEPT = 30_000;
 
     /** Nothing but what this server itself serves: the page works without a network, and cannot call out. */
     private static final String POLICY =
@@ -70,6 +73,9 @@ public final class Page implements AutoCloseable {
             "svg", "image/svg+xml");
 
     private static final Pattern FILE = Pattern.compile("/[a-z-]+\\.([a-z]+)");
+
+    /** The address of one of the page's files, in an attribute. */
+    private static final Pattern LINK = Pattern.compile("(?<==\")" + FILE + "(?=\")");
 
     private static final Pattern NO_NAME =
             Pattern.compile("(localhost|[0-9]{1,3}(\\.[0-9]{1,3}){3}|\\[[0-9a-fA-F:.]+])(:[0-9]{1,5})?");
@@ -135,7 +141,16 @@ public final class Page implements AutoCloseable {
         lock.lockInterruptibly();
         try {
             while (latest.version == seen && !over) changed.await();
-            if (latest.version == seen) return Optional.empty();
+            return latest.version == seen ? Optional.empty() : Optional.of(since(seen));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** The latest state, with the items of all series that are newer than this version. */
+    private State since(long seen) {
+        lock.lock();
+        try {
             JsonObject next = new JsonObject();
             latest.json.entrySet().forEach(field -> next.add(field.getKey(), field.getValue()));
             series.forEach((name, items) -> {
@@ -143,10 +158,24 @@ public final class Page implements AutoCloseable {
                 items.stream().filter(item -> item.version > seen).forEach(item -> fresh.add(item.json));
                 next.add(name, fresh);
             });
-            return Optional.of(new State(latest.version, next));
+            return new State(latest.version, next);
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Writes the page with its latest state as one file, which needs no server. */
+    public void save(Path file) throws IOException {
+        StringBuilder html = new StringBuilder();
+        Matcher link = LINK.matcher(text("page/index.html").orElseThrow());
+        while (link.find()) {
+            byte[] content = text("page" + link.group()).orElseThrow().getBytes(StandardCharsets.UTF_8);
+            String type = TYPES.getOrDefault(link.group(1), "").replace(" ", "");
+            link.appendReplacement(html, "data:" + type + ";base64," + Base64.getEncoder().encodeToString(content));
+        }
+        // Gson escapes angle brackets, so no name can end the element.
+        String state = "<script id=\"saved\" type=\"application/json\">" + new Gson().toJson(since(0).json) + "</script>";
+        Files.writeString(file, link.appendTail(html).toString().replace("</body>", state + "</body>"));
     }
 
     private void push(HttpExchange exchange) throws IOException {

@@ -26,12 +26,35 @@ public final class Workshop implements AutoCloseable {
         T open(Workshop workshop) throws DemoException, IOException, SQLException, InterruptedException;
     }
 
+    private static volatile boolean exiting;
+
     private final Deque<AutoCloseable> opened = new ConcurrentLinkedDeque<>();
     private final Path folder = ScratchFolder.create("demo");
+    private volatile Runnable lastWords = () -> {};
     private volatile boolean over;
 
     public Workshop() {
-        Runtime.getRuntime().addShutdownHook(new Thread(this::close, "clear-away"));
+        Runtime.getRuntime().addShutdownHook(new Thread(this::exit, "clear-away"));
+    }
+
+    /** Whether the JVM is exiting. Ctrl-C also ends the servers and workers, so failures from then on are not worth a report. */
+    public static boolean isExiting() {
+        return exiting;
+    }
+
+    /** Runs this if the JVM exits, before anything is closed. */
+    public void onCtrlC(Runnable action) {
+        lastWords = action;
+    }
+
+    private void exit() {
+        exiting = true;
+        Thread.setDefaultUncaughtExceptionHandler((_, _) -> {});
+        try {
+            lastWords.run();
+        } finally {
+            close();
+        }
     }
 
     /**
@@ -64,7 +87,12 @@ public final class Workshop implements AutoCloseable {
      */
     public Holdfast connect(String uri, UnaryOperator<Holdfast.Builder> settings) throws DemoException {
         try {
-            return add(settings.apply(Holdfast.builder(uri)).connect());
+            Holdfast client = settings.apply(Holdfast.builder(uri)).connect();
+            add(() -> {
+                // After Ctrl-C, it would wait for the replies of a server that has ended.
+                if (!exiting) client.close();
+            });
+            return client;
         } catch (HoldfastException failure) {
             throw new DemoException("cannot use Redis at " + hidden(uri) + ": " + failure.getMessage(), failure);
         } catch (IllegalArgumentException noAddress) {

@@ -1,5 +1,6 @@
 package dev.holdfast.examples.demo;
 
+import dev.holdfast.examples.common.Workshop;
 import dev.holdfast.examples.common.DemoException;
 import dev.holdfast.examples.races.RacesCommand;
 import java.io.PrintWriter;
@@ -33,6 +34,7 @@ public final class Demo {
         commandLine.setParameterExceptionHandler((bad, args) ->
                 refuse(bad.getCommandLine(), reason(bad) + " (see " + name(bad.getCommandLine()) + " --help)"));
         commandLine.setExecutionExceptionHandler((failure, failed, parsed) -> {
+            if (Workshop.isExiting()) return CommandLine.ExitCode.SOFTWARE;
             if (failure instanceof DemoException) {
                 return refuse(failed, failure.getMessage());
             }

@@ -64,19 +64,29 @@ final class Report {
         out.flush();
     }
 
-    /** Prints the state after the run, with the verdict. */
-    void result(LiveState last, boolean hadPage) {
+    /**
+     * Prints the state after the run, with the verdict if it has one.
+     *
+     * @param saved says where the page was saved, if there was one
+     */
+    void result(LiveState last, @Nullable String saved) {
         out.println();
         table(last);
         out.println();
+        if (!last.omitted().isEmpty()) out.println("  " + last.omitted());
         last.events().stream()
                 .filter(event -> !event.kind().equals("info"))
                 .forEach(event -> out.printf("  %6.2f s  %s%n", event.at(), event.text()));
         out.println();
         last.verdict().forEach(finding -> finding.print(out));
         out.println();
-        if (hadPage) out.println("The live page stops now; an open tab keeps showing the result.");
-        out.println(last.passed() ? "All checks passed." : "A check failed.");
+        if (saved != null) out.println(saved);
+        out.println(
+                switch (last.phase()) {
+                    case "passed" -> "All checks passed.";
+                    case "failed" -> "A check failed.";
+                    default -> "The run was stopped, so nothing was checked.";
+                });
         out.flush();
     }
 
@@ -84,13 +94,14 @@ final class Report {
         out.printf(ROW, "", "", "locks", "wait p50", "wait p99", "wait max", "local", "pub/sub", "leases", "stale");
         out.printf(ROW, "worker", "orders", "acquired", "(ms)", "(ms)", "(ms)", "handoffs", "grants", "lost", "writes");
         for (LiveState.Worker worker : last.workers()) {
-            row(worker.worker() + (worker.state().equals("killed") ? " (killed)" : ""), worker.totals());
+            boolean gone = worker.state().equals("killed") || worker.state().equals("dead");
+            row(worker.worker() + (gone ? " (" + worker.state() + ")" : ""), worker.totals());
         }
         LiveState.Totals totals = last.totals();
         row("all", totals);
         out.printf(
-                "  %s accepted, %s rejected (out of stock), %s duplicates%n",
-                number(totals.accepted()), number(totals.rejected()), number(totals.duplicates()));
+                "  %s accepted, %s rejected (out of stock), %s duplicates; %s orders per second on average%n",
+                number(totals.accepted()), number(totals.rejected()), number(totals.duplicates()), last.figures().rate());
     }
 
     private void row(String name, LiveState.Totals totals) {

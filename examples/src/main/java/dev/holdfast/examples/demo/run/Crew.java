@@ -1,5 +1,6 @@
 package dev.holdfast.examples.demo.run;
 
+import org.jspecify.annotations.Nullable;
 import dev.holdfast.examples.common.DemoException;
 import dev.holdfast.examples.common.Finding;
 import dev.holdfast.examples.common.Workshop;
@@ -25,6 +26,10 @@ final class Crew {
     private static final int STEP_MILLIS = 20;
     private static final int SECONDS_TO_START = 60;
     private static final long MILLIS_TO_END = 30_000;
+    private static final long MILLIS_TO_EXIT = 2_000;
+
+    /** The exit code after SIGKILL. The signal came from outside, so it is a fault to survive and no failure of the worker. */
+    private static final int KILLED = 128 + 9;
 
     /** One worker JVM, as the coordinator sees it. */
     record Member(int number, ChildJvm jvm) implements Dealer.Recipient {
@@ -35,6 +40,16 @@ final class Crew {
                 jvm.send(new Deal(thread, orders));
             } catch (IOException dead) {
                 // When its output ends, the dealer gives the orders to other workers.
+            }
+        }
+
+        /** How the ending process ended; null if it did so normally. */
+        private @Nullable String failure() {
+            try {
+                return jvm.waitFor(MILLIS_TO_EXIT) && jvm.exitCode() != 0 ? jvm.exitReport() : null;
+            } catch (InterruptedException stopped) {
+                Thread.currentThread().interrupt();
+                return null;
             }
         }
 
@@ -90,7 +105,7 @@ final class Crew {
     /** The last message of the worker has been read: it has ended or is ending. */
     private void ended(Member worker) {
         targets.remove("worker-" + worker.number);
-        runState.ended(worker.number);
+        runState.ended(worker.number, worker.failure());
         dealer.died(worker);
         working.countDown();
     }
@@ -115,11 +130,10 @@ final class Crew {
         awaitEnd(MILLIS_TO_END);
         List<String> bad = new ArrayList<>();
         for (Member worker : members) {
-            if (!worker.jvm.waitFor(2_000)) {
+            if (!worker.jvm.waitFor(MILLIS_TO_EXIT)) {
                 worker.jvm.kill();
                 bad.add(worker + " did not exit");
-            } else if (worker.jvm.exitCode() != 0
-                    && !runState.stateOf(worker.number).equals("killed")) {
+            } else if (worker.jvm.exitCode() != 0 && worker.jvm.exitCode() != KILLED) {
                 bad.add(worker + " exited unexpectedly with " + worker.jvm.exitReport());
             }
         }

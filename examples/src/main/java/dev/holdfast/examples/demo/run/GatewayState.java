@@ -1,5 +1,6 @@
 package dev.holdfast.examples.demo.run;
 
+import dev.holdfast.examples.demo.run.LiveState.Holder;
 import dev.holdfast.examples.demo.ledger.Ledger.Hold;
 import dev.holdfast.examples.demo.run.LiveState.Caller;
 import dev.holdfast.examples.demo.worker.FromWorker;
@@ -8,46 +9,38 @@ import dev.holdfast.examples.demo.worker.FromWorker.PermitReleased;
 import dev.holdfast.examples.demo.worker.FromWorker.PermitRequested;
 import dev.holdfast.examples.demo.worker.Gateway;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
-/** The holders and waiters of the gateway's semaphore, as last reported. Guarded by the lock of {@link RunState}. */
+/** The calls of the gateway, and the holders and waiters of its semaphore. Guarded by the lock of {@link RunState}. */
 final class GatewayState {
 
-    private final Set<Caller> waiters = new LinkedHashSet<>();
-    private final Map<Caller, PermitAcquired> holders = new LinkedHashMap<>();
     private final List<Hold> calls = new ArrayList<>();
 
     /** Applies a message, if it is about a permit. */
     void received(WorkerState worker, FromWorker message) {
         if (message instanceof PermitRequested request) {
-            waiters.add(new Caller(worker.worker, request.thread()));
+            worker.permitWaits.put(request.thread(), request.at());
         } else if (message instanceof PermitAcquired permit) {
-            Caller caller = new Caller(worker.worker, permit.thread());
-            waiters.remove(caller);
-            holders.put(caller, permit);
+            worker.permitWaits.remove(permit.thread());
+            worker.permits.put(permit.thread(), permit);
         } else if (message instanceof PermitReleased release) {
-            end(worker, release.thread(), release.at(), release.held());
+            PermitAcquired permit = worker.permits.remove(release.thread());
+            if (permit == null) throw new IllegalArgumentException("worker " + worker.worker + " holds no permit");
+            end(worker, permit, release.at(), release.held());
         }
     }
 
     /** The worker's process has ended, and with it its calls. */
     void ended(WorkerState worker, long now) {
-        waiters.removeIf(caller -> caller.worker() == worker.worker);
-        for (Caller caller : List.copyOf(holders.keySet())) {
-            if (caller.worker() == worker.worker) end(worker, caller.thread(), now, false);
-        }
+        worker.permits.values().forEach(permit -> end(worker, permit, now, false));
     }
 
-    private void end(WorkerState worker, int thread, long at, boolean held) {
-        PermitAcquired permit = holders.remove(new Caller(worker.worker, thread));
-        if (permit == null) throw new IllegalArgumentException("worker " + worker.worker + " holds no permit");
+    private void end(WorkerState worker, PermitAcquired permit, long at, boolean held) {
         long expired = held ? at : Math.min(at, permit.until());
         boolean paused = worker.wasPausedSince(permit.requested());
-        calls.add(new Hold("", Gateway.NAME, 0, worker.worker, thread, permit.at(), at, expired, paused));
+        calls.add(new Hold("", Gateway.NAME, 0, worker.worker, permit.thread(), permit.at(), at, expired, paused));
     }
 
     /** The holds of permits that have ended. */
@@ -55,8 +48,23 @@ final class GatewayState {
         return List.copyOf(calls);
     }
 
-    LiveState.Semaphore view() {
-        return new LiveState.Semaphore(
-                Gateway.NAME, Gateway.PERMITS, calls.size(), List.copyOf(holders.keySet()), List.copyOf(waiters));
+    LiveState.Semaphore view(List<WorkerState> workers, long now) {
+        List<Holder> holders = new ArrayList<>();
+        List<Holder> expired = new ArrayList<>();
+        Map<Caller, Long> waiting = new HashMap<>();
+        for (WorkerState worker : workers) {
+            worker.permits.forEach((thread, permit) -> {
+                if (!worker.hasExpired(permit, now)) holders.add(worker.holder(thread));
+                else if (!worker.ended) expired.add(worker.holder(thread));
+            });
+            if (worker.isRunning()) {
+                worker.permitWaits.forEach((thread, since) -> waiting.put(new Caller(worker.worker, thread), since));
+            }
+        }
+        List<Caller> waiters = waiting.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .toList();
+        return new LiveState.Semaphore(Gateway.NAME, Gateway.PERMITS, calls.size(), holders, expired, waiters);
     }
 }

@@ -1,5 +1,7 @@
 package dev.holdfast.examples.demo.run;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import dev.holdfast.examples.demo.run.LiveState.Stretch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -8,16 +10,19 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The ended holds of the busiest locks, and of the last two with trouble. Holds of all locks are kept for a while, so that
+ * The ended holds of the busiest locks, and of those with recent trouble. Holds of all locks are kept for a while, so that
  * the time before the trouble can be shown. Guarded by the lock of {@link RunState}.
  */
 final class HoldLines {
 
-    private static final int TROUBLED = 2;
+    /** More than the page shows. */
     private static final double KEPT_SECONDS = 12;
 
     private final List<String> busiest;
-    private final Deque<String> troubled = new ArrayDeque<>();
+
+    /** When each of the other shown locks last had trouble. */
+    private final Map<String, Double> troubled = new LinkedHashMap<>();
+
     private final Deque<Stretch> recent = new ArrayDeque<>();
     private final List<Stretch> fresh = new ArrayList<>();
 
@@ -28,20 +33,23 @@ final class HoldLines {
     void over(Stretch hold) {
         recent.add(hold);
         while (recent.getFirst().to() < hold.to() - KEPT_SECONDS) recent.removeFirst();
-        if (lanes().contains(hold.account())) fresh.add(hold);
+        troubled.values().removeIf(at -> at < hold.to() - KEPT_SECONDS);
+        if (isShown(hold.account())) fresh.add(hold);
     }
 
-    /** Shows this account's lock from now on, with its earlier holds, until two other locks have had trouble. */
-    void trouble(String account) {
-        if (lanes().contains(account)) return;
-        troubled.add(account);
-        if (troubled.size() > TROUBLED) troubled.removeFirst();
+    /** Shows this account's lock, with its earlier holds, for as long as this moment can be seen. */
+    void trouble(String account, double at) {
+        if (busiest.contains(account) || troubled.put(account, at) != null) return;
         recent.stream().filter(hold -> hold.account().equals(account)).forEach(fresh::add);
+    }
+
+    boolean isShown(String account) {
+        return busiest.contains(account) || troubled.containsKey(account);
     }
 
     /** The accounts whose locks are shown. */
     List<String> lanes() {
-        return Stream.concat(busiest.stream(), troubled.stream()).toList();
+        return Stream.concat(busiest.stream(), troubled.keySet().stream()).toList();
     }
 
     /** The holds to show that were not returned before. */

@@ -7,10 +7,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * What can be seen of a run at one moment. Times are seconds since it began.
  *
- * @param phase starting, running, checking, passed or failed
+ * <p>Every figure is worked out here. The terminal and the page only show it.
+ *
+ * @param phase starting, running, checking; then one of passed, failed and stopped
+ * @param elapsed until the workers ended, if they have
+ * @param omitted says which events are left out; empty if none is
  * @param points that are new since the last state: one for each half second
  * @param lanes the accounts whose holds are drawn
  * @param holds of these that ended since the last state
+ * @param open their holds that have not ended
+ * @param queues the longest ones
  * @param verdict empty until the run has been checked
  */
 public record LiveState(
@@ -18,11 +24,15 @@ public record LiveState(
         double elapsed,
         Facts facts,
         Totals totals,
+        Figures figures,
         List<Worker> workers,
         List<Event> events,
+        String omitted,
         List<Point> points,
         List<String> lanes,
         List<Stretch> holds,
+        List<Stretch> open,
+        List<Queue> queues,
         List<Counter> counters,
         Semaphore semaphore,
         List<Finding> verdict) {
@@ -33,7 +43,11 @@ public record LiveState(
     /** The groups of locks whose waits are shown. */
     static final List<String> GROUPS = List.of("all accounts", "busiest accounts", "other accounts");
 
-    /** The settings of the run. */
+    /**
+     * The settings of the run.
+     *
+     * @param longestAccount the length of its name, for which the page leaves room
+     */
     public record Facts(
             int workers,
             int threads,
@@ -41,6 +55,7 @@ public record LiveState(
             long leaseMillis,
             String redis,
             String orders,
+            int longestAccount,
             List<String> groups) {}
 
     /** How many locks were acquired at once, from a thread of the same worker, by a message from another one, or by polling. */
@@ -59,40 +74,47 @@ public record LiveState(
     /** In microseconds. */
     public record Waits(long p50, long p90, long p99, long max) {}
 
-    /** Sums since the beginning. */
+    /**
+     * Sums since the beginning.
+     *
+     * @param operations the completed orders: accepted, rejected and duplicates
+     */
     public record Totals(
             long holds,
+            long operations,
             long accepted,
             long rejected,
             long duplicates,
             long refused,
             long losses,
             Arrivals arrivals,
-            Waits waits) {
+            Waits waits) {}
 
-        /** The number of completed orders. */
-        public long operations() {
-            return accepted + rejected + duplicates;
-        }
-    }
+    /**
+     * Figures of the whole run, as text, because JavaScript rounds differently.
+     *
+     * @param rate orders per second, on average
+     * @param p50 of the waits, in milliseconds
+     */
+    public record Figures(String rate, String p50, String p99) {}
 
-    /** @param state starting, running, paused, killed or done */
+    /** @param state starting, running, paused, killed, done, dead (not killed by the demo) or stopped (with the run) */
     public record Worker(int worker, long pid, String state, Totals totals, List<Thread> threads) {}
 
     /**
      * What a thread does.
      *
-     * @param phase idle, waiting or holding
+     * @param phase idle, waiting, holding, or expired: it has not released, but its lease is over
+     * @param lock an account, or the semaphore
      * @param token a string, because a number of JavaScript has only 53 bits
-     * @param until when the lease ends, unless it is renewed
+     * @param seconds since it requested or acquired the lock
      */
     public record Thread(
             int thread,
             String phase,
-            @Nullable String account,
+            @Nullable String lock,
             @Nullable String token,
-            double since,
-            double until) {}
+            double seconds) {}
 
     /**
      * What happened.
@@ -119,25 +141,31 @@ public record LiveState(
     /**
      * A hold, from its acquisition to its release.
      *
-     * @param end released, lost or died
-     * @param stale when its lease expired, if that was during an injected pause
+     * @param valid the end of the hold or of its lease: before {@code to} if the lease expired, after it if the holder died
+     * @param end released, lost, died or stopped; open if it has not ended
      */
-    public record Stretch(
-            String account,
-            int worker,
-            int thread,
-            double from,
-            double to,
-            String end,
-            @Nullable Double stale) {}
+    public record Stretch(String account, int worker, int thread, double from, double valid, double to, String end) {}
+
+    /**
+     * The running threads that wait for a lock.
+     *
+     * @param holder null while no thread has reported the grant
+     * @param waiters longest wait first
+     */
+    public record Queue(String account, @Nullable Holder holder, List<Caller> waiters) {}
+
+    /** @param state of its worker. A paused or dead holder keeps a lock or permit until its lease expires */
+    public record Holder(int worker, int thread, String state) {}
 
     /**
      * The semaphore of the payment gateway.
      *
      * @param calls completed since the beginning
-     * @param waiters longest wait first
+     * @param expired have not released, but their leases are over
+     * @param waiters of running workers, longest wait first
      */
-    public record Semaphore(String name, int permits, long calls, List<Caller> holders, List<Caller> waiters) {}
+    public record Semaphore(
+            String name, int permits, long calls, List<Holder> holders, List<Holder> expired, List<Caller> waiters) {}
 
     /** A thread of a worker. */
     public record Caller(int worker, int thread) {}
@@ -150,6 +178,11 @@ public record LiveState(
      */
     public record Counter(
             String name, String value, @Nullable String of) {}
+
+    /** Whether this is the last state of the run. */
+    public boolean isOver() {
+        return !verdict.isEmpty() || phase.equals("stopped");
+    }
 
     /** Whether every check passed. */
     public boolean passed() {

@@ -1,5 +1,9 @@
 package dev.holdfast.examples.demo.run;
 
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.locks.ReentrantLock;
+import dev.holdfast.examples.demo.worker.FromWorker.Outcome;
+import dev.holdfast.examples.demo.ledger.Ledger.Entry;
 import dev.holdfast.examples.common.DemoException;
 import dev.holdfast.examples.common.Finding;
 import dev.holdfast.examples.common.Page;
@@ -64,7 +68,12 @@ public final class Run implements AutoCloseable {
     private final WorkerFaults workerFaults;
     private final NodeKill nodeKill;
     private final List<String> counters;
+
+    /** Held while a state is shown, so that none follows the last one. */
+    private final ReentrantLock showing = new ReentrantLock();
+
     private Consumer<LiveState> watcher = state -> {};
+    private @Nullable LiveState shown;
     private volatile boolean cut;
 
     private Run(Settings settings, Workshop workshop) throws DemoException, SQLException {
@@ -87,6 +96,7 @@ public final class Run implements AutoCloseable {
                 settings.leaseMillis(),
                 servers.isOwn() ? servers.name() : redis(),
                 orders.source(),
+                orders.accounts().stream().mapToInt(String::length).max().orElse(0),
                 LiveState.GROUPS);
         List<String> busiest = orders.most(Order::account, BUSIEST, Integer.MAX_VALUE);
         runState = new RunState(facts, busiest, ledger::audit);
@@ -142,10 +152,12 @@ public final class Run implements AutoCloseable {
     /**
      * Runs, checks and returns the last state, with the verdict.
      *
-     * @param watching receives every new state; must not block
+     * @param watching receives every new state, and must not block before the last one. There always is a last one, also
+     *     after Ctrl-C or a failure
      */
     public LiveState execute(Consumer<LiveState> watching) throws DemoException, InterruptedException {
         watcher = watching;
+        workshop.onCtrlC(this::stop);
         try {
             stock.deliver();
             stock.finish();
@@ -158,6 +170,19 @@ public final class Run implements AutoCloseable {
         } catch (CompletionException | HoldfastException failure) {
             Throwable cause = failure.getCause() == null ? failure : failure.getCause();
             throw new DemoException("Redis at " + redis() + " failed: " + cause.getMessage(), failure);
+        } finally {
+            stop();
+        }
+    }
+
+    /** Shows that the run has ended without a verdict, unless it has one. */
+    private void stop() {
+        showing.lock();
+        try {
+            runState.stop();
+            show("stopped", List.of());
+        } finally {
+            showing.unlock();
         }
     }
 
@@ -174,9 +199,9 @@ public final class Run implements AutoCloseable {
         List<Finding> faults = workAndShow();
         workerFaults.closes();
         Finding processed = crew.finish();
-        stock.ask(counters);
         show("checking", List.of());
         stock.finish();
+        stock.read(counters);
         ledger.finishAudit();
         Lapse lapse = nodeKill.lapse();
         HoldCheck holds = new HoldCheck(ledger, lapse, nodeKill.outage());
@@ -241,7 +266,11 @@ public final class Run implements AutoCloseable {
         runState.doubts().forEach(totals::doubt);
         stock.doubts().forEach(totals::doubt);
         for (Hold one : runState.interrupted()) {
-            totals.interrupted(one, ledger.entry(one.order()).orElse(null));
+            Entry entry = ledger.entry(one.order()).orElse(null);
+            totals.interrupted(one, entry);
+            if (entry != null && entry.token() == one.token()) {
+                runState.booked(one.worker(), entry.accepted() ? Outcome.ACCEPTED : Outcome.REJECTED);
+            }
         }
         for (Hold one : runState.refused()) {
             // The stock that it took may be gone as well.
@@ -251,9 +280,16 @@ public final class Run implements AutoCloseable {
     }
 
     private LiveState show(String phase, List<Finding> verdict) {
-        LiveState state = runState.state(phase, stock.latest(), verdict);
-        watcher.accept(state);
-        return state;
+        showing.lock();
+        try {
+            if (shown != null && shown.isOver()) return shown;
+            LiveState state = runState.state(phase, stock.latest(), verdict);
+            shown = state;
+            watcher.accept(state);
+            return state;
+        } finally {
+            showing.unlock();
+        }
     }
 
     private void roundBegins(int round) {

@@ -1,5 +1,6 @@
 package dev.holdfast.examples.demo.run;
 
+import dev.holdfast.examples.common.Text;
 import dev.holdfast.examples.common.Finding;
 import dev.holdfast.examples.demo.ledger.Ledger.Hold;
 import dev.holdfast.examples.demo.worker.FromWorker;
@@ -25,14 +26,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class RunState {
 
-    private static final int NEWEST = 40;
-
     private final ReentrantLock lock = new ReentrantLock();
     private final TimeSource time = TimeSource.system();
     private final LiveState.Facts facts;
     private final Consumer<Hold> audit;
     private final List<WorkerState> workers = new ArrayList<>();
-    private final List<LiveState.Event> events = new ArrayList<>();
+    private final EventLog events = new EventLog();
     private final List<LiveState.Point> points = new ArrayList<>();
     private final List<Hold> interrupted = new ArrayList<>();
     private final List<Hold> refused = new ArrayList<>();
@@ -48,6 +47,12 @@ final class RunState {
     private Consumer<Holding> grants = holding -> {};
     private long begun = time.nanos();
     private boolean running;
+
+    /** The orders that the first workers completed while the others were starting. */
+    private long early;
+
+    /** When the last worker ended. */
+    private long finished = Long.MAX_VALUE;
 
     /**
      * @param busiest the accounts with the most orders, whose locks are shown
@@ -69,6 +74,8 @@ final class RunState {
         run(() -> {
             begun = time.nanos();
             running = true;
+            early = all.totals().operations();
+            groups = List.of(new Tally(), new Tally(), new Tally());
         });
     }
 
@@ -80,6 +87,7 @@ final class RunState {
     void received(int worker, FromWorker message) {
         run(() -> {
             WorkerState one = workers.get(worker - 1);
+            if (one.ended) return;
             if (one.state.equals("starting")) one.state = "running";
             take(one, message);
         });
@@ -98,6 +106,9 @@ final class RunState {
             leaves(worker, leaving);
         } else if (message instanceof Lost lost) {
             count(worker, Tally.LOSS);
+            worker.holds.values().stream()
+                    .filter(hold -> hold.account().equals(lost.account()))
+                    .forEach(worker.lost::add);
             String text =
                     "worker %d lost its lease on account %s: %s".formatted(worker.worker, lost.account(), lost.cause());
             event("loss", text, lost.account());
@@ -117,6 +128,7 @@ final class RunState {
         if (hold == null) {
             throw new IllegalArgumentException("worker " + worker.worker + " leaves what it does not hold");
         }
+        worker.lost.remove(hold);
         Outcome outcome = leaving.result().outcome();
         count(worker, outcome.name());
         doubts.addAll(leaving.result().doubts());
@@ -128,7 +140,7 @@ final class RunState {
         event("refused", text.formatted(worker.worker, hold.account(), hold.token(), newer), hold.account());
     }
 
-    /** @param end released, lost or died */
+    /** @param end released, lost, died or stopped */
     private Hold over(WorkerState worker, Holding hold, long exited, String end) {
         long expired = end.equals("released") ? exited : Math.min(exited, hold.until());
         boolean paused = worker.wasPausedSince(hold.at() - hold.waited());
@@ -143,28 +155,64 @@ final class RunState {
                 expired,
                 paused);
         audit.accept(over);
-        if (running && hold.at() - begun >= 0 && exited - hold.at() > 0) {
-            Double stale = paused && expired < exited ? seconds(expired) : null;
-            lines.over(new LiveState.Stretch(
-                    hold.account(), worker.worker, hold.thread(), seconds(hold.at()), seconds(exited), end, stale));
+        if (running && exited - begun > 0) {
+            lines.over(stretch(worker, hold, end.equals("died") ? hold.until() : expired, exited, end));
         }
         return over;
     }
 
-    /** The last message of the worker has been read. Its threads hold and wait for nothing any more. */
-    void ended(int worker) {
-        long now = time.nanos();
+    private LiveState.Stretch stretch(WorkerState worker, Holding hold, long valid, long to, String end) {
+        double from = seconds(hold.at());
+        return new LiveState.Stretch(
+                hold.account(), worker.worker, hold.thread(), from, Math.max(from, seconds(valid)), seconds(to), end);
+    }
+
+    /**
+     * The last message of the worker has been read.
+     *
+     * @param failure how its process ended, unless it ended normally
+     */
+    void ended(int worker, @Nullable String failure) {
         run(() -> {
             WorkerState one = workers.get(worker - 1);
-            // One that never began has not done its work.
-            if (one.state.equals("running") || one.state.equals("paused")) one.state = "done";
-            for (Holding hold : one.holds.values()) {
-                interrupted.add(over(one, hold, now, "died"));
+            if (one.ended) return;
+            // One that never began has neither worked nor died at work.
+            if (one.isRunning() || one.state.equals("paused")) {
+                if (failure == null) one.state = "done";
+                else mark(worker, "dead", "kill", "worker %d (pid %d) died: %s".formatted(worker, one.pid, failure), null);
             }
-            one.holds.clear();
-            one.waits.clear();
-            gateway.ended(one, now);
+            end(one, "died");
         });
+    }
+
+    /** The run ends without a verdict, and its workers with it. What they report from now on is ignored. */
+    void stop() {
+        run(() -> {
+            for (WorkerState one : workers) {
+                if (!one.ended) {
+                    if (!one.state.equals("killed")) one.state = "stopped";
+                    end(one, "stopped");
+                }
+                one.holds.clear();
+                one.permits.clear();
+            }
+        });
+    }
+
+    private void end(WorkerState worker, String how) {
+        long now = time.nanos();
+        worker.ended = true;
+        for (Holding hold : worker.holds.values()) {
+            if (how.equals("died")) lines.trouble(hold.account(), seconds(now));
+            interrupted.add(over(worker, hold, now, how));
+        }
+        gateway.ended(worker, now);
+        if (workers.stream().allMatch(one -> one.ended)) finished = now;
+    }
+
+    /** Counts an order that the worker had booked, but could not report before it died. */
+    void booked(int worker, Outcome outcome) {
+        run(() -> count(workers.get(worker - 1), outcome.name()));
     }
 
     /**
@@ -175,6 +223,7 @@ final class RunState {
     void mark(int worker, String state, String kind, String text, @Nullable String account) {
         run(() -> {
             WorkerState one = workers.get(worker - 1);
+            if (one.ended) return;
             one.state = state;
             if (!state.equals("running")) one.suspended = time.nanos();
             event(kind, text, account);
@@ -188,9 +237,8 @@ final class RunState {
 
     private void event(String kind, String text, @Nullable String account) {
         double at = running ? seconds(time.nanos()) : 0;
-        String line = text.replaceAll("\\s*\\R\\s*", " ");
-        events.add(new LiveState.Event(events.size() + 1L, at, kind, line, account));
-        if (account != null) lines.trouble(account);
+        events.add(at, kind, text, account);
+        if (account != null) lines.trouble(account, at);
     }
 
     /** Looks at a worker. */
@@ -198,7 +246,7 @@ final class RunState {
         return get(() -> question.apply(workers.get(worker - 1)));
     }
 
-    /** Starting, running, paused, killed or done. */
+    /** One of the states of {@link LiveState.Worker}. */
     String stateOf(int worker) {
         return of(worker, one -> one.state);
     }
@@ -206,14 +254,14 @@ final class RunState {
     /** The number of workers that are running. */
     long running() {
         return get(() -> workers.stream()
-                .filter(worker -> worker.state.equals("running"))
+                .filter(WorkerState::isRunning)
                 .count());
     }
 
     /** Whether another worker waits for this account. */
     boolean isWantedElsewhere(int worker, String account) {
         return get(() -> workers.stream()
-                .filter(other -> other.worker != worker && other.state.equals("running"))
+                .filter(other -> other.worker != worker && other.isRunning())
                 .flatMap(other -> other.waits.values().stream())
                 .anyMatch(waiting -> waiting.account().equals(account)));
     }
@@ -260,24 +308,49 @@ final class RunState {
     /** What can be seen now. Points and ended holds are returned once. */
     LiveState state(String phase, List<LiveState.Counter> counters, List<Finding> verdict) {
         return get(() -> {
+            long now = time.nanos();
+            double elapsed = seconds(Math.min(now, finished));
+            LiveState.Totals totals = all.totals();
+            List<LiveState.Stretch> open = open(now);
             LiveState state = new LiveState(
                     phase,
-                    seconds(time.nanos()),
+                    elapsed,
                     facts,
-                    all.totals(),
+                    totals,
+                    new LiveState.Figures(
+                            Text.number(running && elapsed > 0 ? Math.round((totals.operations() - early) / elapsed) : 0),
+                            Text.millis(totals.waits().p50()),
+                            Text.millis(totals.waits().p99())),
                     workers.stream()
-                            .map(worker -> worker.view(facts.threads(), this::seconds))
+                            .map(worker -> worker.view(facts.threads(), now))
                             .toList(),
-                    List.copyOf(events.subList(Math.max(0, events.size() - NEWEST), events.size())),
+                    events.events(),
+                    events.omitted(),
                     List.copyOf(points),
                     lines.lanes(),
                     lines.takeFresh(),
+                    open,
+                    WaitQueues.of(workers, now),
                     counters,
-                    gateway.view(),
+                    gateway.view(workers, now),
                     verdict);
             points.clear();
             return state;
         });
+    }
+
+    /** The holds to draw that have not ended. Each lock of a paused worker gets a lane. */
+    private List<LiveState.Stretch> open(long now) {
+        List<LiveState.Stretch> open = new ArrayList<>();
+        for (WorkerState worker : workers) {
+            if (worker.ended) continue;
+            for (Holding hold : worker.holds.values()) {
+                if (!worker.isRunning()) lines.trouble(hold.account(), seconds(now));
+                long valid = worker.hasExpired(hold, now) ? hold.until() : now;
+                if (lines.isShown(hold.account())) open.add(stretch(worker, hold, valid, now, "open"));
+            }
+        }
+        return open;
     }
 
     private void run(Runnable task) {

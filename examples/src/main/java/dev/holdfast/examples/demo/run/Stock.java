@@ -77,6 +77,12 @@ final class Stock {
         });
     }
 
+    /** Reads these counters for the last time, after any earlier read. */
+    void read(List<String> counters) {
+        asked.exceptionally(_ -> Map.of()).join();
+        latest = each(counters, AtomicCounter::getAsync).join();
+    }
+
     /** The counters that were read last. */
     List<LiveState.Counter> latest() {
         String of = Long.toString(delivered());

@@ -31,6 +31,7 @@ final class Tally {
     LiveState.Totals totals() {
         return new LiveState.Totals(
                 micros.getTotalCount(),
+                count("ACCEPTED") + count("REJECTED") + count("DUPLICATE"),
                 count("ACCEPTED"),
                 count("REJECTED"),
                 count("DUPLICATE"),

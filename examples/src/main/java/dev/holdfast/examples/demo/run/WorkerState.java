@@ -1,11 +1,14 @@
 package dev.holdfast.examples.demo.run;
 
 import dev.holdfast.examples.demo.worker.FromWorker.Holding;
+import dev.holdfast.examples.demo.worker.FromWorker.PermitAcquired;
 import dev.holdfast.examples.demo.worker.FromWorker.Waiting;
+import dev.holdfast.examples.demo.worker.Gateway;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.LongToDoubleFunction;
 import java.util.stream.IntStream;
 
 /** One worker, as last reported. Guarded by the lock of {@link RunState}. */
@@ -15,15 +18,26 @@ final class WorkerState {
     final long pid;
     final Tally tally = new Tally();
 
-    /** What its threads hold and wait for, by the number of the thread. */
+    /** The locks that its threads hold, by the number of the thread. They stay here if the worker dies: their leases go on. */
     final Map<Integer, Holding> holds = new TreeMap<>();
+
+    /** Those of them whose loss was reported. */
+    final Set<Holding> lost = new HashSet<>();
 
     final Map<Integer, Waiting> waits = new TreeMap<>();
 
-    /** Starting, running, paused, killed or done. */
+    /** The same for the gateway's permits. A wait is the time of the request. */
+    final Map<Integer, PermitAcquired> permits = new TreeMap<>();
+
+    final Map<Integer, Long> permitWaits = new TreeMap<>();
+
+    /** One of the states of {@link LiveState.Worker}. */
     String state = "starting";
 
-    /** When the demo last suspended the process, to pause or to kill it. */
+    /** Whether its last message has been read. */
+    boolean ended;
+
+    /** When the process was last paused, or died. */
     long suspended = Long.MIN_VALUE;
 
     WorkerState(int worker, long pid) {
@@ -31,31 +45,54 @@ final class WorkerState {
         this.pid = pid;
     }
 
+    boolean isRunning() {
+        return state.equals("running");
+    }
+
     boolean wasPausedSince(long nanos) {
         return suspended >= nanos;
     }
 
-    /** @param seconds converts a time of a worker to seconds since the run began */
-    LiveState.Worker view(int size, LongToDoubleFunction seconds) {
+    /** Renewals are not reported, so a lease is past its deadline only if the worker could not renew it. */
+    boolean hasExpired(Holding hold, long now) {
+        return now >= hold.until() && (wasPausedSince(hold.at() - hold.waited()) || lost.contains(hold));
+    }
+
+    boolean hasExpired(PermitAcquired permit, long now) {
+        return now >= permit.until() && wasPausedSince(permit.requested());
+    }
+
+    LiveState.Holder holder(int thread) {
+        return new LiveState.Holder(worker, thread, state);
+    }
+
+    LiveState.Worker view(int size, long now) {
         List<LiveState.Thread> views = IntStream.rangeClosed(1, size)
-                .mapToObj(number -> thread(number, seconds))
+                .mapToObj(number -> ended ? idle(number) : thread(number, now))
                 .toList();
         return new LiveState.Worker(worker, pid, state, tally.totals(), views);
     }
 
-    private LiveState.Thread thread(int thread, LongToDoubleFunction seconds) {
-        Holding held = holds.get(thread);
-        Waiting wanted = waits.get(thread);
-        if (held != null) {
-            String token = Long.toString(held.token());
-            double since = seconds.applyAsDouble(held.at());
-            return new LiveState.Thread(
-                    thread, "holding", held.account(), token, since, seconds.applyAsDouble(held.until()));
+    private LiveState.Thread thread(int thread, long now) {
+        if (holds.get(thread) instanceof Holding hold) {
+            String phase = hasExpired(hold, now) ? "expired" : "holding";
+            String token = Long.toString(hold.token());
+            return new LiveState.Thread(thread, phase, hold.account(), token, (now - hold.at()) / 1e9);
         }
-        if (wanted != null) {
-            double since = seconds.applyAsDouble(wanted.at());
-            return new LiveState.Thread(thread, "waiting", wanted.account(), null, since, 0);
+        if (permits.get(thread) instanceof PermitAcquired permit) {
+            String phase = hasExpired(permit, now) ? "expired" : "holding";
+            return new LiveState.Thread(thread, phase, Gateway.NAME, null, (now - permit.at()) / 1e9);
         }
-        return new LiveState.Thread(thread, "idle", null, null, 0, 0);
+        if (waits.get(thread) instanceof Waiting wait) {
+            return new LiveState.Thread(thread, "waiting", wait.account(), null, (now - wait.at()) / 1e9);
+        }
+        if (permitWaits.get(thread) instanceof Long since) {
+            return new LiveState.Thread(thread, "waiting", Gateway.NAME, null, (now - since) / 1e9);
+        }
+        return idle(thread);
+    }
+
+    private static LiveState.Thread idle(int thread) {
+        return new LiveState.Thread(thread, "idle", null, null, 0);
     }
 }

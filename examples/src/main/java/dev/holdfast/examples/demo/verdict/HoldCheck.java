@@ -85,6 +85,6 @@ public final class HoldCheck {
         String gap = sql.find(CLOSEST)
                 .map(closest -> ", smallest gap " + ((Number) closest).longValue() / 1_000 + " us")
                 .orElse("");
-        return check.finding("no overlap", seen() + gap);
+        return check.finding(check.hasExplained() ? "no unexplained overlap" : "no overlap", seen() + gap);
     }
 }

@@ -78,6 +78,11 @@ public final class OverlapCheck {
         }
     }
 
+    /** Whether there was an overlap that an injected fault explains. */
+    boolean hasExplained() {
+        return byPause + byFailover > 0;
+    }
+
     Finding finding(String name, String seen) {
         paused.forEach((hold, count) -> faults.note(
                 who(hold) + " was paused past its lease on " + hold.account() + ": " + Text.count(count, "overlap")));

@@ -40,7 +40,7 @@ public sealed interface FromWorker {
     record Leaving(int thread, long at, boolean held, Result result) implements FromWorker {}
 
     /** The thread begins to acquire a permit of the gateway's semaphore. */
-    record PermitRequested(int thread) implements FromWorker {}
+    record PermitRequested(int thread, long at) implements FromWorker {}
 
     /**
      * The thread holds a permit.

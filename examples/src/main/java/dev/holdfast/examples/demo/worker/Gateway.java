@@ -37,7 +37,7 @@ public final class Gateway {
     void callIfDue(int thread) throws InterruptedException {
         long requested = time.nanos();
         if (requested - due < 0) return;
-        coordinator.send(new PermitRequested(thread));
+        coordinator.send(new PermitRequested(thread, requested));
         try (PermitLease permit = semaphore.acquire()) {
             long at = time.nanos();
             long until = at + permit.remaining().toNanos();

@@ -40,20 +40,28 @@ function say(text, bad) {
   at('said').classList.toggle('bad', Boolean(bad));
 }
 
-/** Shows each state that the demo sends. A new connection begins again, and is sent every item of all series. */
-function listen(begin, show) {
+/** Shows each state that the demo sends, or the one that was saved with the page. */
+function listen(show) {
+  if (at('saved')) {
+    show(JSON.parse(at('saved').textContent));
+    return;
+  }
   const source = new EventSource('/events');
-  let over = false;
-  source.onopen = begin;
   source.onmessage = message => show(JSON.parse(message.data));
-  source.addEventListener('over', () => {
-    over = true;
+  const end = () => {
     source.close();
-  });
+    awaitNextRun();
+  };
+  source.addEventListener('over', end);
   source.onerror = () => {
-    if (over) return;
     at('phase').className = 'phase gone';
     at('phase').textContent = 'disconnected: the demo has stopped';
     say('disconnected: the demo has stopped', true);
+    end();
   };
+}
+
+/** Reloads as soon as a demo answers at this address, so that nothing of the old run stays. */
+function awaitNextRun() {
+  setTimeout(() => fetch('/', { method: 'HEAD' }).then(() => location.reload(), awaitNextRun), 1000);
 }

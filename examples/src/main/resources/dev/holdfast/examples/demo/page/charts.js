@@ -2,9 +2,9 @@
 
 /** What happened, as it is marked in the charts: a letter and a colour each, so that neither is needed alone. */
 const Marks = {
-  kill: { letter: 'K', name: 'killed', colour: '--bad' },
+  kill: { letter: 'K', name: 'killed or dead', colour: '--bad' },
   pause: { letter: 'P', name: 'paused', colour: '--warn' },
-  resume: { letter: 'R', name: 'resumed', colour: '--good' },
+  resume: { letter: 'R', name: 'resumed or failed over', colour: '--good' },
   loss: { letter: 'L', name: 'lease lost', colour: '--bad' },
   refused: { letter: 'F', name: 'stale write rejected (fencing)', colour: '--warn' },
 };
@@ -44,7 +44,7 @@ const Charts = (() => {
     },
   };
   const points = [];
-  const marks = new Map();
+  let marks = [];
   const plots = {};
 
   const fit = element => ({ width: element.clientWidth, height: element.clientHeight });
@@ -80,7 +80,7 @@ const Charts = (() => {
     ctx.font = `600 ${11 * ratio}px system-ui, sans-serif`;
     ctx.textAlign = 'center';
     const letters = markLetters(ctx, bbox.top - 2 * ratio, 10 * ratio);
-    for (const event of marks.values()) {
+    for (const event of marks) {
       const { letter, colour: name } = Marks[event.kind];
       const x = Math.round(u.valToPos(event.at, 'x', true));
       ctx.strokeStyle = ctx.fillStyle = colour(name);
@@ -120,7 +120,7 @@ const Charts = (() => {
   function key(id) {
     const { lines, unit } = specs[id];
     const last = points[points.length - 1];
-    at(id + '-key').replaceChildren(...lines.map(({ name, colour, dash, of }) => {
+    at(id + '-key').replaceChildren(make('span', '', 'last 0.5 s:'), ...lines.map(({ name, colour, dash, of }) => {
       const item = make('span');
       const value = last ? of(last) : null;
       item.append(
@@ -144,25 +144,19 @@ const Charts = (() => {
       at(id).dataset.points = points.length;
       key(id);
       table(id);
-      at(id).setAttribute('aria-label', at(id + '-title').textContent.replace(/\s+/g, ' ') + ', line chart over time; now: '
+      at(id).setAttribute('aria-label', at(id + '-title').textContent.replace(/\s+/g, ' ') + ', line chart over time; '
         + at(id + '-key').textContent);
     }
   }
 
   /** Adds points: seconds, operations per second, waits in microseconds. */
   function add(more) {
-    if (!more.length) return;
     points.push(...more);
     refresh();
   }
 
-  /** Marks what happened; each event once. */
   function mark(events) {
-    for (const event of events) if (Marks[event.kind]) marks.set(event.number, event);
-  }
-
-  function clear() {
-    points.length = 0;
+    marks = events.filter(event => Marks[event.kind]);
   }
 
   function groups(names) {
@@ -182,7 +176,7 @@ const Charts = (() => {
     new ResizeObserver(() => all.forEach(id => plots[id].setSize(fit(at(id))))).observe(document.querySelector('main'));
   }
 
-  return { add, mark, clear, groups, start, seconds: 20, group: 0 };
+  return { add, mark, groups, start, seconds: 20, group: 0 };
 })();
 
 /** Writes letters over marks, from left to right; those of the same moment beside each other, and each of them once. */

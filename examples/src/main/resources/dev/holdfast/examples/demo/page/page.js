@@ -1,7 +1,8 @@
 'use strict';
 
 const hue = worker => 'w' + ((worker - 1) % 8 + 1);
-const operations = totals => totals.accepted + totals.rejected + totals.duplicates;
+const named = ({ worker, thread }) => `worker ${worker}, thread ${thread}`;
+const duration = seconds => seconds < 1 ? millis(Math.max(0, 1000 * seconds)) + ' ms' : seconds.toFixed(1) + ' s';
 
 function figure(id, value, unit, alert) {
   const element = at(id);
@@ -16,6 +17,7 @@ const phases = {
   checking: () => 'checking the results',
   passed: () => 'finished, all checks passed',
   failed: () => 'finished, a check failed',
+  stopped: () => 'the run was stopped, so nothing was checked',
 };
 
 let told;
@@ -24,41 +26,42 @@ let told;
 function sayPhase({ phase }) {
   if (phase === told) return;
   told = phase;
-  if (phase === 'passed' || phase === 'failed') say(phases[phase](), phase === 'failed');
+  const over = ['passed', 'failed', 'stopped'].includes(phase);
+  if (over) say(phases[phase](), phase !== 'passed');
+  at('live').hidden = over;
 }
 
 function showPhase(state) {
   sayPhase(state);
   at('phase').className = 'phase ' + state.phase;
   at('phase').textContent = phases[state.phase](state);
-  const done = { starting: 0, running: state.elapsed / state.facts.seconds }[state.phase] ?? 1;
+  const done = state.phase === 'starting' ? 0 : state.elapsed / state.facts.seconds;
   at('done').style.width = Math.min(100, 100 * done) + '%';
-  const { workers, threads, leaseMillis, redis, orders } = state.facts;
+  const { workers, threads, leaseMillis, redis, orders, longestAccount } = state.facts;
+  at('main').style.setProperty('--name', Math.max(8, longestAccount) * 9 + 'px');
   at('facts').textContent =
     `${workers} worker JVMs with ${threads} threads each · lease ${leaseMillis / 1000} s · Redis: ${redis} · ${orders}`;
 }
 
-function showFigures({ totals }, points) {
-  const last = points[points.length - 1];
-  if (last) figure('rate', grouped(last.operations));
-  figure('p50', millis(totals.waits.p50 / 1000), 'ms');
-  figure('p99', millis(totals.waits.p99 / 1000), 'ms');
+function showFigures({ totals, figures }) {
+  figure('rate', figures.rate);
+  figure('p50', figures.p50, 'ms');
+  figure('p99', figures.p99, 'ms');
   figure('holds', grouped(totals.holds));
-  figure('handed', totals.holds ? Math.round(100 * totals.arrivals.local / totals.holds) : '0', '%');
+  figure('handed', grouped(totals.arrivals.local));
   figure('losses', grouped(totals.losses), '', totals.losses);
   figure('refused', grouped(totals.refused), '', totals.refused);
 }
 
-/** @param permit holding or waiting, if the thread is at the semaphore */
-function threadRow(thread, now, permit, semaphore) {
-  const row = make('tr', permit ? 'permit' : thread.phase);
+function threadRow(thread) {
+  const row = make('tr', thread.phase);
   row.append(
     make('td', 'n', thread.thread),
-    make('td', 'is', { holding: 'holds', waiting: 'waits', idle: '–' }[permit || thread.phase]),
-    make('td', 'lock', permit ? semaphore : thread.account || ''),
+    make('td', 'is', { holding: 'holds', expired: 'expired', waiting: 'waits', idle: '–' }[thread.phase]),
+    make('td', 'lock', thread.lock || ''),
     make('td', 'token', thread.token || ''),
-    make('td', 'for', thread.account ? millis(Math.max(0, 1000 * (now - thread.since))) + ' ms' : ''));
-  row.children[2].title = thread.account || '';
+    make('td', 'for', thread.lock ? duration(thread.seconds) : ''));
+  row.children[2].title = thread.lock || '';
   row.children[3].title = thread.token ? 'fencing token' : '';
   return row;
 }
@@ -87,77 +90,60 @@ function workerPanel({ worker, pid }) {
   table.setAttribute('aria-label', 'Threads of worker ' + worker);
   table.append(thead, tbody);
   panel.append(head, table);
-  const show = (last, running, now, { name, holders, waiters }) => {
+  const show = (last, running) => {
     panel.className = `worker ${hue(worker)} ${last.state}`;
     state.textContent = last.state;
-    orders.textContent = grouped(operations(last.totals)) + ' orders';
+    orders.textContent = grouped(last.totals.operations) + ' orders';
     control.show(last.state, running);
-    const among = (callers, { thread }) => callers.some(caller => caller.worker === worker && caller.thread === thread);
-    const permit = thread => among(holders, thread) && 'holding' || among(waiters, thread) && 'waiting';
-    tbody.replaceChildren(...last.threads.map(thread => threadRow(thread, now, permit(thread), name)));
+    tbody.replaceChildren(...last.threads.map(threadRow));
   };
   return { panel, show };
 }
 
 const panels = new Map();
 
-function showWorkers({ workers, phase, elapsed, semaphore }) {
+function showWorkers({ workers, phase }) {
   for (const worker of workers) {
     if (!panels.has(worker.worker)) {
       panels.set(worker.worker, workerPanel(worker));
       at('workers').append(panels.get(worker.worker).panel);
     }
-    panels.get(worker.worker).show(worker, phase === 'running', elapsed, semaphore);
+    panels.get(worker.worker).show(worker, phase === 'running');
   }
 }
 
-function chip(worker, thread, type) {
-  return make('span', `chip ${hue(worker)} ${type || ''}`, `${worker}·${thread}`);
+function chip({ worker, thread }, type = '', note = '') {
+  return make('span', `chip ${hue(worker)} ${type}`, `${worker}·${thread} ${note}`.trim());
 }
 
-/** Who waits for which lock, as the threads say: the longest queues first, and in each who has waited longest. */
-function queues({ workers, elapsed }) {
-  const threads = workers.flatMap(({ worker, threads }) => threads.map(thread => ({ ...thread, worker })));
-  const waiting = new Map();
-  for (const thread of threads.filter(({ phase }) => phase === 'waiting').sort((a, b) => a.since - b.since)) {
-    waiting.set(thread.account, [...waiting.get(thread.account) || [], thread]);
-  }
-  return [...waiting]
-    .sort(([a, one], [b, other]) => other.length - one.length || (a < b ? -1 : 1))
-    .slice(0, 6)
-    .map(([account, waiters]) => queueRow(account, threads.find(thread => thread.phase === 'holding' && thread.account === account), waiters, elapsed));
-}
+const holderChip = holder => chip(holder, 'holder', holder.state === 'running' ? '' : holder.state);
 
-function queueRow(account, holder, waiters, now) {
-  const row = make('li');
-  const lock = make('span', 'lock', account);
-  lock.title = account;
-  const named = ({ worker, thread }) => `worker ${worker}, thread ${thread}`;
+/** A lock or semaphore with its waiters: as chips, and as text for a screen reader. */
+function queueRow(name, holderChips, holders, waiters) {
+  const lock = make('span', 'lock', name);
+  lock.title = name;
   const chips = make('span', 'chips');
   chips.setAttribute('aria-hidden', 'true');
-  chips.append(
-    holder ? chip(holder.worker, holder.thread, 'holder') : make('span', 'chip', 'no live holder'),
-    make('span', 'behind', '←'),
-    ...waiters.map(({ worker, thread }) => chip(worker, thread)));
-  const text = ` is ${holder ? 'held by ' + named(holder) : 'without a live holder'}; waiting: `
-    + waiters.map(waiter => `${named(waiter)} for ${millis(1000 * (now - waiter.since))} ms`).join('; ');
-  row.append(lock, make('span', 'unseen', text), chips);
+  chips.append(...holderChips, make('span', 'behind', '←'), ...waiters.map(waiter => chip(waiter)));
+  const list = callers => callers.map(named).join('; ') || 'nobody';
+  const row = make('li');
+  row.append(lock, make('span', 'unseen', ` is held by ${list(holders)}; waiting: ${list(waiters)}`), chips);
   return row;
 }
 
+function lockRow({ account, holder, waiters }) {
+  return queueRow(account, [holder ? holderChip(holder) : make('span', 'chip', 'grant pending')], holder ? [holder] : [], waiters);
+}
+
 /** A chip for each permit, with its holder if it has one, and the waiters behind them. */
-function showSemaphore({ name, permits, calls, holders, waiters }) {
+function showSemaphore({ name, permits, calls, holders, expired, waiters }) {
   at('permits').textContent = `at most ${permits} gateway calls at a time, ${grouped(calls)} so far; holders ← waiters`;
-  const chips = make('span', 'chips');
-  chips.setAttribute('aria-hidden', 'true');
-  chips.append(
-    ...holders.map(({ worker, thread }) => chip(worker, thread, 'holder')),
+  const chips = [
+    ...expired.map(holder => chip(holder, 'expired', 'expired')),
+    ...holders.map(holderChip),
     ...Array.from({ length: permits - holders.length }, () => make('span', 'chip', 'free')),
-    make('span', 'behind', '←'),
-    ...waiters.map(({ worker, thread }) => chip(worker, thread)));
-  const row = make('li');
-  row.append(make('span', 'lock', name), make('span', 'unseen', `: ${holders.length} holders, ${waiters.length} waiters`), chips);
-  at('semaphore').replaceChildren(row);
+  ];
+  at('semaphore').replaceChildren(queueRow(name, chips, holders, waiters));
 }
 
 function counterRow({ name, value, of }) {
@@ -176,7 +162,7 @@ function counterRow({ name, value, of }) {
 
 function eventRow(event) {
   const row = make('li');
-  row.append(make('time', '', event.at.toFixed(1) + ' s'), make('span', event.kind, event.text));
+  row.append(make('time', '', event.at.toFixed(2) + ' s'), make('span', event.kind, event.text));
   return row;
 }
 
@@ -187,6 +173,9 @@ function fill(id, rows, otherwise) {
 function showVerdict(state) {
   at('verdict').hidden = state.verdict.length === 0;
   if (!state.verdict.length) return;
+  const overlaps = state.verdict.find(check => check.name.endsWith('overlap'));
+  at('overlaps').textContent = overlaps.passed ? `${overlaps.name}: ${overlaps.text}` : overlaps.text;
+  at('overlaps').className = 'overlaps ' + (overlaps.passed ? 'good' : 'bad');
   at('verdict').className = 'verdict ' + state.phase;
   at('verdict-title').textContent = state.phase === 'passed' ? 'All checks passed' : 'A check failed';
   at('checks').replaceChildren(...state.verdict.map(check => {
@@ -206,19 +195,17 @@ function show(state) {
   Charts.add(state.points);
   Strip.show(state);
   showPhase(state);
-  showFigures(state, state.points);
+  showFigures(state);
   showWorkers(state);
   showSemaphore(state.semaphore);
   fill('counters', state.counters.map(counterRow), 'not read yet');
-  fill('queues', queues(state), 'no waiters');
+  fill('queues', state.queues.map(lockRow), 'no waiters');
   fill('events', state.events.slice().reverse().map(eventRow), 'no events yet');
+  at('omitted').textContent = state.omitted;
   showVerdict(state);
 }
 
 Charts.start();
 Strip.start();
 Buttons.start();
-listen(() => {
-  Charts.clear();
-  Strip.clear();
-}, show);
+listen(show);

@@ -1,9 +1,8 @@
 'use strict';
 
 /**
- * Who held which lock, and when: a row for each lock, a bar for each hold, in the colour of its worker. Two bars at the same
- * time in the same row would be an overlap; it is drawn high and red, and counted. A holder that was paused past its lease
- * goes on as a thin bar until its release: the pause explains the holds beside it, which are counted separately.
+ * Who held which lock, and when: a row for each lock, a bar for each hold, in the colour of its worker. A holder whose lease has
+ * expired goes on as a thin bar until its release. This only draws what the demo sends.
  */
 const Strip = (() => {
   const KEPT = 12;
@@ -11,58 +10,41 @@ const Strip = (() => {
   const BAR = 14;
   const TOP = 18;
   const AXIS = 20;
+  const LISTED = 30;
 
-  const holds = new Map();
-  const overlaps = new Set();
-  const explained = new Set();
-  const marks = new Map();
+  /** The ended holds by their keys, because a lock that gets a row again is sent with its earlier holds. */
+  const ended = new Map();
+  let latest = { elapsed: 0, lanes: [], open: [], events: [], workers: [] };
   let label = 0;
-  let lanes = [];
-  let open = [];
-  let now = 0;
   let canvas;
 
-  const paint = worker => colour('--w' + ((worker - 1) % 8 + 1));
-  const key = hold => `${hold.account}|${hold.worker}.${hold.thread}|${hold.from}`;
-  const valid = hold => hold.stale ?? hold.to;
-  const who = hold => `worker ${hold.worker}, thread ${hold.thread}`;
+  // What is drawn: the latest state, unless the timeline is frozen.
+  let holds = [];
+  let marks = [];
+  let lanes = [];
+  let now = 0;
 
-  function take(state) {
-    for (const hold of state.holds) holds.set(key(hold), hold);
-    for (const event of state.events) if (Marks[event.kind]) marks.set(event.number, event);
-    const works = state.phase === 'starting' || state.phase === 'running';
-    const newest = state.holds.reduce((most, hold) => Math.max(most, hold.to), works ? state.elapsed : now);
-    const still = at('still').checked;
-    // What is looked at stays, and so does what will be when it goes on.
-    const isSeen = hold => hold.to >= newest - KEPT || still && hold.from <= now && hold.to >= now - KEPT;
-    for (const [name, hold] of holds) if (!isSeen(hold)) holds.delete(name);
-    if (still) return false;
-    lanes = state.lanes;
-    now = newest;
-    open = state.workers.flatMap(opened);
-    return true;
+  const paint = worker => colour('--' + hue(worker));
+  const key = hold => `${hold.worker}.${hold.thread}|${hold.from}`;
+  const visible = span => holds.filter(hold => Math.max(hold.valid, hold.to) >= now - span);
+
+  function show(state) {
+    latest = state;
+    for (const hold of state.holds) ended.set(key(hold), hold);
+    for (const [name, hold] of ended) if (hold.to < state.elapsed - KEPT) ended.delete(name);
+    refresh();
   }
 
-  /** What a worker holds now. One that is killed cannot renew, so its leases end at their last known deadlines. */
-  function opened({ worker, state, threads }) {
-    const stopped = state === 'killed';
-    return threads.filter(({ phase }) => phase === 'holding').map(({ thread, account, since, until }) =>
-      ({ worker, thread, account, from: since, to: stopped ? Math.min(now, until) : now }));
-  }
-
-  /** The holds of one lock in the order of entering, each with whether somebody else was still in. */
-  function row(account) {
-    const all = [...holds.values()].filter(hold => hold.account === account && hold.from <= now).sort((a, b) => a.from - b.from);
-    let validUntil = 0;
-    let heldUntil = 0;
-    for (const hold of all) {
-      hold.over = hold.from < Math.min(validUntil, valid(hold)) ? Math.min(hold.to, validUntil) : 0;
-      if (hold.over) overlaps.add(key(hold));
-      else if (hold.from < heldUntil) explained.add(key(hold));
-      validUntil = Math.max(validUntil, valid(hold));
-      heldUntil = Math.max(heldUntil, hold.to);
+  function refresh() {
+    if (!at('still').checked) {
+      now = latest.elapsed;
+      lanes = latest.lanes;
+      holds = [...ended.values(), ...latest.open];
+      marks = latest.events.filter(event => Marks[event.kind]);
     }
-    return all;
+    draw();
+    table();
+    describe();
   }
 
   function draw() {
@@ -79,6 +61,7 @@ const Strip = (() => {
     label = Math.min(width / 2, Math.max(40, ...lanes.map(account => ctx.measureText(account).width)) + 12);
     const x = time => label + (time - (now - span)) / span * (width - label - 4);
     const ends = { lost: colour('--warn'), died: colour('--bad') };
+    const rows = Map.groupBy(visible(span), hold => hold.account);
     drawAxis(ctx, x, span, width, height);
     lanes.forEach((account, index) => {
       const middle = TOP + index * ROW + ROW / 2;
@@ -89,8 +72,7 @@ const Strip = (() => {
       ctx.beginPath();
       ctx.rect(label, 0, width - label, height);
       ctx.clip();
-      for (const hold of row(account)) if (hold.to >= now - span) drawHold(ctx, hold, x, middle, ends[hold.end]);
-      for (const hold of open) if (hold.account === account) drawOpen(ctx, hold, x, middle);
+      for (const hold of rows.get(account) ?? []) drawHold(ctx, hold, x, middle, ends[hold.end]);
       ctx.restore();
     });
     drawMarks(ctx, x, span, height);
@@ -102,7 +84,7 @@ const Strip = (() => {
     ctx.fillStyle = colour('--quiet');
     ctx.textAlign = 'center';
     ctx.lineWidth = 1;
-    for (let i = Math.ceil((now - span) / step); i * step <= now; i++) {
+    for (let i = Math.max(0, Math.ceil((now - span) / step)); i * step <= now; i++) {
       const time = i * step;
       ctx.beginPath();
       ctx.moveTo(x(time), TOP);
@@ -119,30 +101,19 @@ const Strip = (() => {
   function drawHold(ctx, hold, x, middle, end) {
     const from = x(hold.from);
     ctx.fillStyle = paint(hold.worker);
-    ctx.fillRect(from, middle - BAR / 2, Math.max(1, x(valid(hold)) - from), BAR);
-    ctx.fillRect(x(valid(hold)), middle + BAR / 2 + 1, x(hold.to) - x(valid(hold)), 3);
+    ctx.fillRect(from, middle - BAR / 2, Math.max(1, x(hold.valid) - from), BAR);
+    if (hold.to > hold.valid) ctx.fillRect(x(hold.valid), middle + BAR / 2 + 1, x(hold.to) - x(hold.valid), 3);
     if (end) {
       ctx.fillStyle = end;
       ctx.fillRect(x(hold.to) - 1, middle - BAR / 2 - 4, 3, BAR + 8);
     }
-    if (hold.over) {
-      ctx.fillStyle = colour('--bad');
-      ctx.fillRect(from, middle - ROW / 2, Math.max(3, x(hold.over) - from), ROW);
-    }
-  }
-
-  /** Not over yet, as far as was told: an outline. */
-  function drawOpen(ctx, hold, x, middle) {
-    ctx.strokeStyle = paint(hold.worker);
-    ctx.lineWidth = 2;
-    ctx.strokeRect(x(hold.from), middle - BAR / 2 + 1, Math.max(2, x(hold.to) - x(hold.from)), BAR - 2);
   }
 
   function drawMarks(ctx, x, span, height) {
     ctx.font = '600 12px system-ui, sans-serif';
     ctx.textAlign = 'center';
     const letters = markLetters(ctx, TOP - 5, 10);
-    for (const event of marks.values()) {
+    for (const event of marks) {
       if (event.at < now - span || event.at > now) continue;
       const { letter, colour: name } = Marks[event.kind];
       const place = Math.max(label + 6, x(event.at));
@@ -169,54 +140,26 @@ const Strip = (() => {
     return item;
   }
 
-  function describe(workers) {
-    const seen = at('strip-workers').childElementCount;
-    if (seen !== workers.length) {
-      at('strip-workers').replaceChildren(...workers.map(({ worker }) => swatch('w' + ((worker - 1) % 8 + 1), 'worker ' + worker)));
+  function describe() {
+    if (at('strip-workers').childElementCount !== latest.workers.length) {
+      at('strip-workers').replaceChildren(...latest.workers.map(({ worker }) => swatch(hue(worker), 'worker ' + worker)));
     }
-    const count = overlaps.size;
-    at('overlaps').textContent = (count ? `${count} overlapping holds` : 'no overlap')
-      + (explained.size ? `, apart from ${explained.size} beside a holder paused past its lease` : '');
-    at('overlaps').classList.toggle('bad', count > 0);
-    at('strip').dataset.holds = holds.size;
-    at('strip').dataset.marks = [...marks.values()].map(event => event.kind).join(' ');
-    at('strip').setAttribute('aria-label',
-      `Timeline of ${lanes.length} locks, ${at('window').selectedOptions[0].text}: ${at('overlaps').textContent}`);
+    Object.assign(at('strip').dataset, { now, holds: holds.length, marks: marks.map(event => event.kind).join(' ') });
+    at('strip').setAttribute('aria-label', `Timeline of the locks ${lanes.join(', ')}, ${at('window').selectedOptions[0].text}`);
   }
 
   function table() {
     if (!at('strip-table').open) return;
-    const span = Number(at('window').value);
-    const rows = lanes.map(account => {
-      const seen = row(account).filter(hold => hold.to >= now - span);
-      const held = seen.reduce((sum, hold) => sum + hold.to - Math.max(hold.from, now - span), 0);
-      const longest = seen.reduce((most, hold) => Math.max(most, hold.to - hold.from), 0);
-      const holder = open.find(hold => hold.account === account);
-      return [account, seen.length, Math.round(100 * held / span) + ' %', (longest * 1000).toFixed(1),
-        seen.filter(hold => hold.over).length, seen.filter(hold => hold.end !== 'released').length, holder ? who(holder) : '–'];
-    });
-    fillTable(at('strip-table').lastElementChild,
-      ['lock', 'holds', 'held', 'longest (ms)', 'overlaps', 'lost or killed', 'last seen holder'], rows);
-  }
-
-  function refresh() {
-    draw();
-    table();
-  }
-
-  function show(state) {
-    if (take(state)) refresh();
-    describe(state.workers);
-  }
-
-  function clear() {
-    holds.clear();
+    const rows = visible(Number(at('window').value)).sort((a, b) => b.to - a.to).slice(0, LISTED).map(hold =>
+      [hold.account, named(hold), ...[hold.from, hold.valid, hold.to].map(time => time.toFixed(3)), hold.end]);
+    fillTable(at('strip-table').lastElementChild, ['lock', 'holder', 'from (s)', 'valid until', 'to', 'end'], rows);
   }
 
   function start() {
     canvas = make('canvas');
     at('strip').append(canvas);
     at('window').addEventListener('change', refresh);
+    at('still').addEventListener('change', refresh);
     at('strip-table').addEventListener('toggle', table);
     matchMedia('(prefers-color-scheme: dark)').addEventListener('change', draw);
     new ResizeObserver(draw).observe(at('strip'));
@@ -227,5 +170,5 @@ const Strip = (() => {
     }));
   }
 
-  return { show, clear, start };
+  return { show, start };
 })();

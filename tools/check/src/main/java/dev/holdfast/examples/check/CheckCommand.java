@@ -273,13 +273,7 @@ public final class CheckCommand extends DemoCommand {
     }
 
     private Path folder() throws DemoException {
-        Path folder = out != null
-                ? out
-                : Path.of(
-                        "demo-runs",
-                        "check-"
-                                + DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT)
-                                        .format(LocalDateTime.now(ZoneId.systemDefault())));
+        Path folder = out != null ? out : results("check");
         try (Stream<Path> files = Files.exists(folder) ? Files.list(folder) : Stream.empty()) {
             if (files.findAny().isPresent()) {
                 throw refusal("--out must be a new or empty directory, but " + folder + " has files");

@@ -1,5 +1,6 @@
 package dev.holdfast.examples.check.judge;
 
+import java.util.Set;
 import dev.holdfast.examples.check.history.Event;
 import dev.holdfast.examples.check.history.Fault;
 import dev.holdfast.examples.check.history.SetUp;
@@ -27,6 +28,8 @@ record Evidence(
 
     /** Replicas of the same machine have everything within far less time. */
     private static final long LONGEST_LAG = 1_000_000;
+
+    private static final Set<Fault> BLOCKING = Set.of(Fault.KILL, Fault.PAUSE, Fault.PARTITION);
 
     /** The holds of each lock in the order of their beginning, without the requests that came to nothing. */
     Map<String, List<RecordedHold>> locks() {
@@ -71,6 +74,25 @@ record Evidence(
                 .mapToLong(each -> Math.min(each.to(), moment))
                 .max()
                 .orElse(0);
+    }
+
+    /**
+     * Until when the lock of this hold stayed taken. A client that is killed, paused or cut off can neither renew nor release, so
+     * it keeps the lock until its lease expires. The history has no renewals: that is a lease after its last sign of life at the
+     * latest, and before the next hold.
+     *
+     * @param lock the holds of one lock, in the order of their beginning
+     */
+    long takenUntil(List<RecordedHold> lock, int index) {
+        RecordedHold hold = lock.get(index);
+        boolean hit = disturbances.stream()
+                .anyMatch(each -> BLOCKING.contains(each.fault())
+                        && Long.toString(each.number()).equals(hold.client())
+                        && each.from() <= hold.left
+                        && each.to() >= hold.from);
+        if (!hit) return hold.to;
+        long next = index + 1 < lock.size() ? lock.get(index + 1).from : end;
+        return Math.max(hold.to, Math.min(hold.to + lease, Math.min(hold.left, next)));
     }
 
     private Optional<String> failover(Disturbance each) {

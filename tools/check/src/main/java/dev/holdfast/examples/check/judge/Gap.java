@@ -42,7 +42,7 @@ public record Gap(String lock, long from, long to, Optional<Disturbance> cause) 
             if (hold.from - from >= SHORTEST) {
                 gaps.add(new Gap(hold.lock, from, hold.from, cause(evidence, from)));
             }
-            free = Math.max(free, hold.to);
+            free = Math.max(free, evidence.takenUntil(lock, i));
         }
     }
 

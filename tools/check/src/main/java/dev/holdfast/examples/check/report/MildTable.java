@@ -1,5 +1,7 @@
 package dev.holdfast.examples.check.report;
 
+import dev.holdfast.examples.check.history.Fault;
+import java.util.Optional;
 import dev.holdfast.examples.check.judge.Comparison;
 import dev.holdfast.examples.check.judge.Comparison.Score;
 import dev.holdfast.examples.common.Text;
@@ -38,6 +40,7 @@ record MildTable(Comparison mild) {
                     row.label(), row.value().apply(mild.holdfast()), row.value().apply(mild.plain()));
         }
         out.printf("  %-5s %s%n", Words.mark(mild.verdict()), verdict());
+        restart().ifPresent(line -> out.println("        " + line));
         mild.holdfast().details().forEach(detail -> out.println("          " + detail));
     }
 
@@ -57,7 +60,7 @@ record MildTable(Comparison mild) {
                 <thead><tr><td></td><th scope="col">Holdfast</th><th scope="col">%s</th></tr></thead>
                 <tbody>%s</tbody>
                 </table>
-                <ul>%s</ul>
+                %s<ul>%s</ul>
                 <p class="key">A critical section lasts from the return of <code>acquire()</code> to the release, whatever
                 <code>isHeld()</code> says. Both locks have the default TTL, and ran in the same JVMs. The plain lock is polled, and has
                 no queue. A holder keeps the lock during its fault, so others wait that long.
@@ -70,6 +73,7 @@ record MildTable(Comparison mild) {
                         verdict(),
                         PLAIN,
                         rows,
+                        restart().map(line -> "<p>" + Page.escape(line) + "</p>").orElse(""),
                         items(mild.holdfast().details().stream()),
                         items(faults()));
     }
@@ -80,6 +84,17 @@ record MildTable(Comparison mild) {
             case BROKEN -> "Holdfast did not survive faults that it has to survive.";
             case UNKNOWN -> "Inconclusive: fewer than two clients acquired a lock, or the plain lock failed too.";
         };
+    }
+
+    /** Explains the plain lock's overlaps and lost leases, if the empty restart caused all of them. */
+    private Optional<String> restart() {
+        Score plain = mild.plain();
+        if (plain.harmedBeforeRestart() || plain.overlaps() + plain.lost() == 0) return Optional.empty();
+        return mild.disturbances().stream()
+                .filter(each -> each.fault() == Fault.RESTART)
+                .findFirst()
+                .map(each -> "The plain lock's overlaps and lost leases all came after " + Text.seconds(each.from())
+                        + ", when the server restarted without its data. A plain lock does not survive that.");
     }
 
     private Stream<String> faults() {

@@ -125,16 +125,19 @@ public final class Page {
     }
 
     private static String lane(Lane lane) {
-        double[] shares = lane.shares();
-        String bars = IntStream.range(0, shares.length)
+        String bars = bars(lane.shares()) + "<g class=\"blocked\">" + bars(lane.blocked()) + "</g>";
+        return """
+                <h3>lock %s</h3>
+                <svg viewBox="0 0 %d 1" preserveAspectRatio="none" role="img" aria-label="when lock %s was held">%s</svg>
+                """.formatted(escape(lane.lock()), lane.shares().length, escape(lane.lock()), bars);
+    }
+
+    private static String bars(double[] shares) {
+        return IntStream.range(0, shares.length)
                 .filter(i -> shares[i] > 0)
                 .mapToObj(i -> "<rect x=\"%d\" width=\"1.05\" height=\"1\" opacity=\"%.1f\"/>"
                         .formatted(i, 0.3 + 0.7 * shares[i]))
                 .collect(Collectors.joining());
-        return """
-                <h3>lock %s</h3>
-                <svg viewBox="0 0 %d 1" preserveAspectRatio="none" role="img" aria-label="when lock %s was held">%s</svg>
-                """.formatted(escape(lane.lock()), shares.length, escape(lane.lock()), bars);
     }
 
     private String disturbances() {

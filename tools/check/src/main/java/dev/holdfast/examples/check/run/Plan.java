@@ -38,9 +38,7 @@ final class Plan {
 
     /** At least one fault if there are any, and each kind once before one comes again. */
     static List<Step> of(long seed, Collection<Fault> chosen, long millis, long leaseMillis) {
-        List<Fault> faults = chosen.stream()
-                .filter(fault -> fault != Fault.SLOW && fault != Fault.RESTART)
-                .toList();
+        List<Fault> faults = severe(chosen);
         Random random = new Random(seed);
         List<Step> steps = new ArrayList<>();
         List<Fault> deck = new ArrayList<>();
@@ -56,6 +54,19 @@ final class Plan {
             steps.add(new Step(fault, at, lasts(fault, leaseMillis, random), random.nextInt(1_000)));
         }
         return steps;
+    }
+
+    /** The chosen kinds of faults for which the plan has no room. */
+    static List<Fault> unplanned(Collection<Fault> chosen, List<Step> plan) {
+        return severe(chosen).stream()
+                .filter(fault -> plan.stream().noneMatch(step -> step.fault() == fault))
+                .toList();
+    }
+
+    private static List<Fault> severe(Collection<Fault> chosen) {
+        return chosen.stream()
+                .filter(fault -> fault != Fault.SLOW && fault != Fault.RESTART)
+                .toList();
     }
 
     private static boolean fits(long at, long millis, List<Step> steps) {

@@ -1,5 +1,7 @@
 package dev.holdfast.examples.check.run;
 
+import dev.holdfast.examples.common.Text;
+import java.util.List;
 import dev.holdfast.examples.check.client.Task;
 import dev.holdfast.examples.check.history.Fault;
 import dev.holdfast.examples.check.history.History;
@@ -66,7 +68,8 @@ public final class Run implements AutoCloseable {
         String prefix = "check-" + UUID.randomUUID().toString().substring(0, 8) + ':';
         servers = workshop.add(servers());
         keeper = new Keeper(workshop.connect(servers.uri(), UnaryOperator.identity()), prefix);
-        workshop.add(keeper::sweep);
+        // Our own servers end with the run. After Ctrl-C they are gone already, and a sweep would wait for them.
+        if (!servers.isOwn()) workshop.add(keeper::sweep);
         leaveConnectionsAloneIfNeeded();
         if (settings.mild() && settings.setUp() != SetUp.SINGLE) {
             omit(Fault.RESTART, "only a single server is restarted empty");
@@ -185,7 +188,9 @@ public final class Run implements AutoCloseable {
         long mended = 0;
         long end = millis;
         int inflicted = 0;
-        for (Plan.Step step : Plan.of(settings.seed(), faults, millis, LEASE_MILLIS)) {
+        List<Plan.Step> plan = Plan.of(settings.seed(), faults, millis, LEASE_MILLIS);
+        Plan.unplanned(faults, plan).forEach(fault -> omit(fault, "the run is too short; raise --seconds"));
+        for (Plan.Step step : plan) {
             awaitTime(begun, Math.max(step.at(), mended + Plan.BREATH_MILLIS), progress);
             // Where a failover took longer than planned, the last ones are left out: the end has to be quiet.
             // The first two are not, because some checks have nothing to judge without them.
@@ -194,6 +199,9 @@ public final class Run implements AutoCloseable {
                 breaker.inflict(step);
                 mended = millisSince(begun);
                 if (inflicted++ > 0) end = Math.max(millis, mended + Plan.QUIET_MILLIS / 2 + Plan.BREATH_MILLIS);
+            } else {
+                String why = "it was planned for %s, but earlier faults took longer, and the run has to end quietly";
+                history.add(WHO, What.OMITS, step.fault().toString(), 0, why.formatted(Text.seconds(step.at() * 1_000)));
             }
         }
         awaitTime(begun, end, progress);
