@@ -1,11 +1,11 @@
 package dev.holdfast.examples.common;
 
-import java.util.Locale;
-import java.time.format.DateTimeFormatter;
-import java.time.ZoneId;
-import java.time.LocalDateTime;
-import java.nio.file.Path;
 import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;

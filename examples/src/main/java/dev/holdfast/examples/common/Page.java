@@ -1,8 +1,5 @@
 package dev.holdfast.examples.common;
 
-import java.util.Base64;
-import java.nio.file.Path;
-import java.nio.file.Files;
 import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
@@ -13,9 +10,12 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
+import java.util.Base64;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -171,10 +171,12 @@ public final class Page implements AutoCloseable {
         while (link.find()) {
             byte[] content = text("page" + link.group()).orElseThrow().getBytes(StandardCharsets.UTF_8);
             String type = TYPES.getOrDefault(link.group(1), "").replace(" ", "");
-            link.appendReplacement(html, "data:" + type + ";base64," + Base64.getEncoder().encodeToString(content));
+            link.appendReplacement(
+                    html, "data:" + type + ";base64," + Base64.getEncoder().encodeToString(content));
         }
         // Gson escapes angle brackets, so no name can end the element.
-        String state = "<script id=\"saved\" type=\"application/json\">" + new Gson().toJson(since(0).json) + "</script>";
+        String state =
+                "<script id=\"saved\" type=\"application/json\">" + new Gson().toJson(since(0).json) + "</script>";
         Files.writeString(file, link.appendTail(html).toString().replace("</body>", state + "</body>"));
     }
 

@@ -1,7 +1,7 @@
 package dev.holdfast.examples.demo;
 
-import dev.holdfast.examples.common.Workshop;
 import dev.holdfast.examples.common.DemoException;
+import dev.holdfast.examples.common.Workshop;
 import dev.holdfast.examples.races.RacesCommand;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;

@@ -101,7 +101,10 @@ final class Report {
         row("all", totals);
         out.printf(
                 "  %s accepted, %s rejected (out of stock), %s duplicates; %s orders per second on average%n",
-                number(totals.accepted()), number(totals.rejected()), number(totals.duplicates()), last.figures().rate());
+                number(totals.accepted()),
+                number(totals.rejected()),
+                number(totals.duplicates()),
+                last.figures().rate());
     }
 
     private void row(String name, LiveState.Totals totals) {

@@ -1,7 +1,9 @@
 package dev.holdfast.examples.demo;
 
+import dev.holdfast.rig.ScratchFolder;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -22,7 +24,9 @@ public final class CommandLineRun implements AutoCloseable {
     }
 
     public static CommandLineRun start(String... arguments) {
-        CommandLineRun run = new CommandLineRun(arguments);
+        String[] all = Arrays.copyOf(arguments, arguments.length + 1);
+        all[arguments.length] = "--out=" + ScratchFolder.create("page");
+        CommandLineRun run = new CommandLineRun(all);
         run.thread.start();
         return run;
     }

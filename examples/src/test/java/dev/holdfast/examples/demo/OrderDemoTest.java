@@ -172,6 +172,15 @@ final class OrderDemoTest {
         assertThat(out.toString())
                 .contains("--redis", "--workers", "--threads", "--seconds", "--orders", "--encoding", "--stock")
                 .contains("--sentinel", "--cluster", "--kill-node")
-                .contains("--kill", "--pause", "--port", "--host", "--no-page", "/metrics", "/targets", "Exit codes:");
+                .contains(
+                        "--kill",
+                        "--pause",
+                        "--port",
+                        "--host",
+                        "--out",
+                        "--no-page",
+                        "/metrics",
+                        "/targets",
+                        "Exit codes:");
     }
 }

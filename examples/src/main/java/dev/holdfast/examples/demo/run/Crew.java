@@ -1,6 +1,5 @@
 package dev.holdfast.examples.demo.run;
 
-import org.jspecify.annotations.Nullable;
 import dev.holdfast.examples.common.DemoException;
 import dev.holdfast.examples.common.Finding;
 import dev.holdfast.examples.common.Workshop;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** All workers of a run. Passes their messages to the dealer and the run state. */
 final class Crew {

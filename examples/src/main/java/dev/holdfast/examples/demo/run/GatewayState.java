@@ -1,8 +1,8 @@
 package dev.holdfast.examples.demo.run;
 
-import dev.holdfast.examples.demo.run.LiveState.Holder;
 import dev.holdfast.examples.demo.ledger.Ledger.Hold;
 import dev.holdfast.examples.demo.run.LiveState.Caller;
+import dev.holdfast.examples.demo.run.LiveState.Holder;
 import dev.holdfast.examples.demo.worker.FromWorker;
 import dev.holdfast.examples.demo.worker.FromWorker.PermitAcquired;
 import dev.holdfast.examples.demo.worker.FromWorker.PermitReleased;

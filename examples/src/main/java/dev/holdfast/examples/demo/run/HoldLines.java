@@ -1,12 +1,12 @@
 package dev.holdfast.examples.demo.run;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import dev.holdfast.examples.demo.run.LiveState.Stretch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**

@@ -1,15 +1,12 @@
 package dev.holdfast.examples.demo.run;
 
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.locks.ReentrantLock;
-import dev.holdfast.examples.demo.worker.FromWorker.Outcome;
-import dev.holdfast.examples.demo.ledger.Ledger.Entry;
 import dev.holdfast.examples.common.DemoException;
 import dev.holdfast.examples.common.Finding;
 import dev.holdfast.examples.common.Page;
 import dev.holdfast.examples.common.Servers;
 import dev.holdfast.examples.common.Workshop;
 import dev.holdfast.examples.demo.ledger.Ledger;
+import dev.holdfast.examples.demo.ledger.Ledger.Entry;
 import dev.holdfast.examples.demo.ledger.Ledger.Hold;
 import dev.holdfast.examples.demo.ledger.Ledger.Lapse;
 import dev.holdfast.examples.demo.ledger.LedgerClient;
@@ -21,6 +18,7 @@ import dev.holdfast.examples.demo.verdict.HoldCheck;
 import dev.holdfast.examples.demo.verdict.LedgerCheck;
 import dev.holdfast.examples.demo.verdict.OverlapCheck;
 import dev.holdfast.examples.demo.verdict.TotalsCheck;
+import dev.holdfast.examples.demo.worker.FromWorker.Outcome;
 import dev.holdfast.examples.demo.worker.Gateway;
 import dev.holdfast.examples.demo.worker.ToWorker.Setup;
 import dev.holdfast.lock.HoldfastException;
@@ -37,8 +35,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** One run of the demo, from setting up to the verdict. */
 public final class Run implements AutoCloseable {

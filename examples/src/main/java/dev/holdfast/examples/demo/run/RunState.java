@@ -1,7 +1,7 @@
 package dev.holdfast.examples.demo.run;
 
-import dev.holdfast.examples.common.Text;
 import dev.holdfast.examples.common.Finding;
+import dev.holdfast.examples.common.Text;
 import dev.holdfast.examples.demo.ledger.Ledger.Hold;
 import dev.holdfast.examples.demo.worker.FromWorker;
 import dev.holdfast.examples.demo.worker.FromWorker.Doubt;
@@ -179,7 +179,13 @@ final class RunState {
             // One that never began has neither worked nor died at work.
             if (one.isRunning() || one.state.equals("paused")) {
                 if (failure == null) one.state = "done";
-                else mark(worker, "dead", "kill", "worker %d (pid %d) died: %s".formatted(worker, one.pid, failure), null);
+                else
+                    mark(
+                            worker,
+                            "dead",
+                            "kill",
+                            "worker %d (pid %d) died: %s".formatted(worker, one.pid, failure),
+                            null);
             }
             end(one, "died");
         });
@@ -253,9 +259,7 @@ final class RunState {
 
     /** The number of workers that are running. */
     long running() {
-        return get(() -> workers.stream()
-                .filter(WorkerState::isRunning)
-                .count());
+        return get(() -> workers.stream().filter(WorkerState::isRunning).count());
     }
 
     /** Whether another worker waits for this account. */
@@ -318,7 +322,8 @@ final class RunState {
                     facts,
                     totals,
                     new LiveState.Figures(
-                            Text.number(running && elapsed > 0 ? Math.round((totals.operations() - early) / elapsed) : 0),
+                            Text.number(
+                                    running && elapsed > 0 ? Math.round((totals.operations() - early) / elapsed) : 0),
                             Text.millis(totals.waits().p50()),
                             Text.millis(totals.waits().p99())),
                     workers.stream()

@@ -177,7 +177,7 @@ final class WorkerFaults implements Page.Buttons {
     }
 
     private List<Holding> holds(Member worker) {
-        return runState.of(worker.number(), one -> List.copyOf(one.holds.values()));
+        return runState.of(worker.number(), one -> one.ended ? List.of() : List.copyOf(one.holds.values()));
     }
 
     private LiveState.Totals totals(Member worker) {

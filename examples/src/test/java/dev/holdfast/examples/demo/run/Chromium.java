@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.openqa.selenium.By;
 import org.openqa.selenium.JavascriptException;
 import org.openqa.selenium.StaleElementReferenceException;
+import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
@@ -96,6 +97,15 @@ public final class Chromium implements AutoCloseable {
 
     public void open(String url) {
         driver.get(url);
+    }
+
+    /** Opens a second tab, and runs these steps in it. */
+    void inNewTab(String url, Runnable steps) {
+        String first = driver.getWindowHandle();
+        driver.switchTo().newWindow(WindowType.TAB).get(url);
+        steps.run();
+        driver.close();
+        driver.switchTo().window(first);
     }
 
     Object run(String script) {
@@ -194,8 +204,17 @@ public final class Chromium implements AutoCloseable {
 
     /** A picture of the whole page. */
     public void picture(Path file) throws IOException {
+        picture(file, "html", "html");
+    }
+
+    /** A picture of the page from the top of one element to the bottom of another. */
+    void picture(Path file, String first, String last) throws IOException {
+        Object clip = driver.executeScript("""
+                const [top, bottom] = [...arguments].map(selector => document.querySelector(selector).getBoundingClientRect());
+                return { x: top.left, y: top.top + scrollY, width: top.width, height: bottom.bottom - top.top, scale: 1 };
+                """, first, last);
         Map<String, Object> picture = driver.executeCdpCommand(
-                "Page.captureScreenshot", Map.of("format", "png", "captureBeyondViewport", true));
+                "Page.captureScreenshot", Map.of("format", "png", "captureBeyondViewport", true, "clip", clip));
         Picture.write(Base64.getDecoder().decode((String) picture.get("data")), file);
     }
 

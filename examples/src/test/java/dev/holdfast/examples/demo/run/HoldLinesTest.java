@@ -11,7 +11,7 @@ final class HoldLinesTest {
     private final HoldLines lines = new HoldLines(List.of("A"));
 
     private Stretch held(String account, double from, double to) {
-        Stretch hold = new Stretch(account, 1, 2, from, to, "released", null);
+        Stretch hold = new Stretch(account, 1, 2, from, to, to, "released");
         lines.over(hold);
         return hold;
     }
@@ -29,16 +29,19 @@ final class HoldLinesTest {
     void lockWithTroubleIsShownWithWhatCameBefore() {
         Stretch before = held("B", 1, 2);
         held("C", 1, 2);
-        lines.trouble("B");
-        lines.trouble("B");
+        lines.trouble("B", 2);
+        lines.trouble("B", 2);
         Stretch after = held("B", 2, 3);
         assertThat(lines.lanes()).containsExactly("A", "B");
         assertThat(lines.takeFresh()).containsExactly(before, after);
     }
 
     @Test
-    void onlyTheLastTwoTroublesAreShown() {
-        List.of("B", "C", "D").forEach(lines::trouble);
-        assertThat(lines.lanes()).containsExactly("A", "C", "D");
+    void everyTroubledLockIsShownWhileItsTroubleCanBeSeen() {
+        List.of("B", "C", "D").forEach(account -> lines.trouble(account, 1));
+        assertThat(lines.lanes()).containsExactly("A", "B", "C", "D");
+        lines.trouble("C", 13);
+        held("A", 13, 14);
+        assertThat(lines.lanes()).containsExactly("A", "C");
     }
 }

@@ -2,7 +2,9 @@ package dev.holdfast.examples.demo.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
 
+import dev.holdfast.examples.common.Text;
 import dev.holdfast.examples.demo.ledger.Ledger.Hold;
 import dev.holdfast.examples.demo.worker.FromWorker.Holding;
 import dev.holdfast.examples.demo.worker.FromWorker.Leaving;
@@ -22,7 +24,7 @@ import org.junit.jupiter.api.Test;
 final class RunStateTest {
 
     private static final LiveState.Facts FACTS =
-            new LiveState.Facts(2, 2, 20, 2_000, "redis", "orders", LiveState.GROUPS);
+            new LiveState.Facts(2, 2, 20, 2_000, "redis", "orders", 1, LiveState.GROUPS);
 
     private final List<Hold> audited = new ArrayList<>();
     private final RunState runState = new RunState(FACTS, List.of("A"), audited::add);
@@ -61,12 +63,13 @@ final class RunStateTest {
     void whatHappensBeforeAllWorkersAreThereIsAtTheStart() {
         runState.note("info", "early");
         runState.begins();
+        await().until(() -> state().elapsed() > 0.01);
         runState.note("info", "later");
         assertThat(state().events().get(0).at()).isZero();
         assertThat(state().events().get(1).at()).isPositive();
     }
 
-    /** Only what began in the run itself is drawn. */
+    /** Only what ended in the run itself is drawn. */
     @Test
     void holdsOfTheRunAreShownOnce() {
         runState.received(1, holding(2, "A", 7));
@@ -104,15 +107,16 @@ final class RunStateTest {
 
     @Test
     void permitsAreShownAndRecordedUntilTheirRelease() {
-        runState.received(1, new PermitRequested(1));
-        runState.received(2, new PermitRequested(2));
+        runState.received(1, new PermitRequested(1, 50));
+        runState.received(2, new PermitRequested(2, 60));
         runState.received(1, new PermitAcquired(1, 50, 100, 1_000));
-        assertThat(state().semaphore().holders()).containsExactly(new LiveState.Caller(1, 1));
+        assertThat(state().semaphore().holders()).containsExactly(new LiveState.Holder(1, 1, "running"));
         assertThat(state().semaphore().waiters()).containsExactly(new LiveState.Caller(2, 2));
 
         runState.received(1, new PermitReleased(1, 5_000, false));
-        runState.ended(2);
-        assertThat(state().semaphore()).isEqualTo(new LiveState.Semaphore("payments", 2, 1, List.of(), List.of()));
+        runState.ended(2, null);
+        assertThat(state().semaphore())
+                .isEqualTo(new LiveState.Semaphore("payments", 2, 1, List.of(), List.of(), List.of()));
         assertThat(runState.gatewayCalls())
                 .containsExactly(new Hold("", "payments", 0, 1, 1, 100, 5_000, 1_000, false));
     }
@@ -122,7 +126,7 @@ final class RunStateTest {
         runState.received(1, holding(1, "A", 7));
         runState.received(1, new Waiting(2, "O-9", "B", 50));
         runState.mark(1, "killed", "kill", "killed", null);
-        runState.ended(1);
+        runState.ended(1, "exit code 137");
         assertThat(runState.interrupted())
                 .extracting(Hold::order, Hold::expired)
                 .containsExactly(tuple("O-7", 1_000L));
@@ -140,11 +144,51 @@ final class RunStateTest {
         List<LiveState.Worker> workers = state().workers();
         assertThat(workers.get(0).threads()).extracting(LiveState.Thread::phase).containsExactly("holding", "idle");
         assertThat(workers.get(0).threads().get(0).token()).isEqualTo("7");
-        assertThat(workers.get(1).threads())
-                .extracting(LiveState.Thread::account)
-                .containsExactly("A", null);
+        assertThat(workers.get(1).threads()).extracting(LiveState.Thread::lock).containsExactly("A", null);
         assertThat(runState.isWantedElsewhere(1, "A")).isTrue();
         assertThat(runState.isWantedElsewhere(2, "A")).isFalse();
+    }
+
+    @Test
+    void aDeadHolderKeepsItsLockUntilTheLeaseExpires() {
+        runState.begins();
+        long now = TimeSource.system().nanos();
+        runState.received(1, new Holding(1, "O-7", "A", 7, now, now + 3_600_000_000_000L, 0, "FRESH"));
+        runState.received(1, holding(2, "B", 8));
+        runState.received(2, new Waiting(1, "O-9", "A", now));
+        runState.received(2, new Waiting(2, "O-10", "B", now));
+        runState.ended(1, "exit code 137");
+        LiveState state = state();
+        assertThat(state.queues())
+                .extracting(LiveState.Queue::holder)
+                .containsExactly(new LiveState.Holder(1, 1, "dead"), null);
+        assertThat(state.holds().getFirst().valid()).isGreaterThanOrEqualTo(3_600);
+        assertThat(state.events())
+                .extracting(LiveState.Event::text)
+                .containsExactly("worker 1 (pid 11) died: exit code 137");
+    }
+
+    @Test
+    void aRunningHolderRenewsItsLeaseUntilItReportsTheLoss() {
+        runState.received(1, holding(1, "A", 7));
+        assertThat(state().workers().getFirst().threads().getFirst().phase()).isEqualTo("holding");
+        runState.received(1, new Lost("A", "EXPIRED"));
+        assertThat(state().workers().getFirst().threads().getFirst().phase()).isEqualTo("expired");
+    }
+
+    @Test
+    void theRateIsThatOfTheWholeRunAndStaysAfterItsEnd() {
+        runState.begins();
+        runState.received(1, holding(1, "A", 7));
+        runState.ended(1, "exit code 137");
+        runState.booked(1, Outcome.ACCEPTED);
+        runState.received(2, new Waiting(1, "O-9", "A", 50));
+        runState.ended(2, null);
+        runState.nextPoint(0.5);
+        runState.nextPoint(0.5);
+        double elapsed = state().elapsed();
+        assertThat(state().totals().accepted()).isEqualTo(1);
+        assertThat(state().figures().rate()).isEqualTo(Text.number(Math.round(1 / elapsed)));
     }
 
     @Test

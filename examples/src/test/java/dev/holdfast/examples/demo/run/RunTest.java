@@ -6,6 +6,7 @@ import dev.holdfast.examples.common.ClusterServers;
 import dev.holdfast.examples.common.Finding;
 import dev.holdfast.examples.common.SentinelServers;
 import dev.holdfast.examples.common.Servers;
+import dev.holdfast.examples.common.Text;
 import dev.holdfast.examples.demo.orders.Order;
 import dev.holdfast.examples.demo.orders.Orders;
 import dev.holdfast.rig.LocalRedis;
@@ -64,12 +65,8 @@ final class RunTest {
         assertThat(result.passed()).isTrue();
         assertThat(result.verdict())
                 .extracting(Finding::name)
-                .contains(
-                        "ledger exact",
-                        "counters match ledger",
-                        "fencing tokens increase",
-                        "no overlap",
-                        "semaphore limit kept");
+                .contains("ledger exact", "counters match ledger", "fencing tokens increase", "semaphore limit kept")
+                .containsAnyOf("no overlap", "no unexplained overlap");
         assertThat(result.semaphore().calls()).isPositive();
         assertThat(result.totals().accepted()).isPositive();
         assertThat(result.totals().rejected()).as("scarce stock").isPositive();
@@ -103,6 +100,10 @@ final class RunTest {
                 .filter(finding -> finding.name().equals("counters match ledger"))
                 .findFirst()
                 .orElseThrow();
+        assertThat(totals.text())
+                .as("the table agrees with the ledger")
+                .contains(Text.count(result.totals().accepted(), "order") + " accepted and "
+                        + Text.number(result.totals().rejected()) + " rejected");
         assertThat(totals.details())
                 .as("orders in doubt by name")
                 .anyMatch(detail -> detail.contains("died while processing order O-"));
@@ -148,7 +149,7 @@ final class RunTest {
         assertThat(result.totals().refused()).isPositive();
         assertThat(result.totals().losses()).isPositive();
         assertThat(result.verdict())
-                .filteredOn(finding -> finding.name().equals("no overlap"))
+                .filteredOn(finding -> finding.name().equals("no unexplained overlap"))
                 .flatExtracting(Finding::details)
                 .anyMatch(detail -> detail.contains("was paused past its lease on A-"));
         assertThat(result.verdict())

@@ -106,7 +106,7 @@ final class WorkerFaultsTest {
 
     @Test
     void whatWasToBeShownIsLeftOutWhenTooFewAreLeft() throws Exception {
-        LiveState.Facts facts = new LiveState.Facts(2, 1, 20, 2_000, "redis", "orders", List.of());
+        LiveState.Facts facts = new LiveState.Facts(2, 1, 20, 2_000, "redis", "orders", 1, List.of());
         RunState runState = new RunState(facts, List.of(), hold -> {});
         for (int worker = 1; worker <= 2; worker++) {
             runState.started(worker, worker);

@@ -93,6 +93,17 @@ final class CheckCommandTest {
         assertThat(run("--judge=" + out)).as("judged again").isZero();
     }
 
+    /** With this seed, the second pause lasts until the time that has to be quiet. */
+    @Test
+    @Tag("demo")
+    void aPlannedFaultThatNoLongerFitsIsNamed() throws IOException {
+        Path out = folder.resolve("run");
+        run("--seed=8", "--seconds=20", "--mild-seconds=0", "--faults=pause", "--broken=none", "--out=" + out);
+        String skipped = "skipped: pause, because it was planned for 10.5 s";
+        assertThat(said.toString()).contains(skipped);
+        assertThat(Files.readString(out.resolve("report.html"))).contains(skipped);
+    }
+
     /** With everything that can be broken there. */
     @ParameterizedTest
     @ValueSource(strings = {"--seed=1", "--sentinel", "--cluster", "--quorum"})

@@ -1,6 +1,5 @@
 package dev.holdfast.examples.check.judge;
 
-import java.util.Set;
 import dev.holdfast.examples.check.history.Event;
 import dev.holdfast.examples.check.history.Fault;
 import dev.holdfast.examples.check.history.SetUp;
@@ -8,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**

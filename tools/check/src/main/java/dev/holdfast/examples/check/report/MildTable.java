@@ -1,13 +1,13 @@
 package dev.holdfast.examples.check.report;
 
 import dev.holdfast.examples.check.history.Fault;
-import java.util.Optional;
 import dev.holdfast.examples.check.judge.Comparison;
 import dev.holdfast.examples.check.judge.Comparison.Score;
 import dev.holdfast.examples.common.Text;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -68,14 +68,14 @@ record MildTable(Comparison mild) {
                 <details><summary>Faults in this phase</summary><ul>%s</ul></details>
                 </section>
                 """.formatted(
-                        mild.verdict().name().toLowerCase(Locale.ROOT),
-                        TITLE,
-                        verdict(),
-                        PLAIN,
-                        rows,
-                        restart().map(line -> "<p>" + Page.escape(line) + "</p>").orElse(""),
-                        items(mild.holdfast().details().stream()),
-                        items(faults()));
+                mild.verdict().name().toLowerCase(Locale.ROOT),
+                TITLE,
+                verdict(),
+                PLAIN,
+                rows,
+                restart().map(line -> "<p>" + Page.escape(line) + "</p>").orElse(""),
+                items(mild.holdfast().details().stream()),
+                items(faults()));
     }
 
     private String verdict() {

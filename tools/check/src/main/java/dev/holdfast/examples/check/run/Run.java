@@ -1,7 +1,5 @@
 package dev.holdfast.examples.check.run;
 
-import dev.holdfast.examples.common.Text;
-import java.util.List;
 import dev.holdfast.examples.check.client.Task;
 import dev.holdfast.examples.check.history.Fault;
 import dev.holdfast.examples.check.history.History;
@@ -13,6 +11,7 @@ import dev.holdfast.examples.common.ClusterServers;
 import dev.holdfast.examples.common.DemoException;
 import dev.holdfast.examples.common.SentinelServers;
 import dev.holdfast.examples.common.Servers;
+import dev.holdfast.examples.common.Text;
 import dev.holdfast.examples.common.Workshop;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.rig.Launcher;
@@ -25,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
@@ -201,7 +201,8 @@ public final class Run implements AutoCloseable {
                 if (inflicted++ > 0) end = Math.max(millis, mended + Plan.QUIET_MILLIS / 2 + Plan.BREATH_MILLIS);
             } else {
                 String why = "it was planned for %s, but earlier faults took longer, and the run has to end quietly";
-                history.add(WHO, What.OMITS, step.fault().toString(), 0, why.formatted(Text.seconds(step.at() * 1_000)));
+                history.add(
+                        WHO, What.OMITS, step.fault().toString(), 0, why.formatted(Text.seconds(step.at() * 1_000)));
             }
         }
         awaitTime(begun, end, progress);

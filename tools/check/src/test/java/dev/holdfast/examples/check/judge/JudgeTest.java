@@ -260,6 +260,24 @@ final class JudgeTest {
         assertThat(gaps.get(0).cause()).isPresent();
     }
 
+    @Test
+    void aKilledHolderKeepsTheLockUntilItsLeaseExpires() {
+        String killed = """
+                100 1.1 asks holdfast/a 0
+                101 1.1 gets holdfast/a 10
+                400 1.1 holds holdfast/a 10
+                410 run breaks kill 1
+                420 run mends kill 1
+                """;
+        Judge.Judgement prompt = Judge.judge(Told.history(SetUp.SINGLE, killed + held("2.1", 2300, 2600, 20)));
+        assertThat(prompt.gaps()).noneMatch(gap -> gap.to() > 400_000);
+        assertThat(prompt.lanes().getFirst().blocked()[150]).isGreaterThan(0.99);
+
+        Judge.Judgement late = Judge.judge(Told.history(SetUp.SINGLE, killed + held("2.1", 3400, 3600, 20)));
+        assertThat(late.gaps().getFirst().length()).as("after the lease").isEqualTo(1_000_000);
+        assertThat(late.lanes().getFirst().blocked()[250]).isZero();
+    }
+
     @ParameterizedTest
     @EnumSource
     void aCheckThatDoesNotNoticeWhatIsBrokenOnPurposeTellsNothing(Check check) {

@@ -44,6 +44,25 @@ final class PageTest {
     }
 
     @Test
+    void theRestartThatExplainsThePlainLocksOverlapsIsNotFoldedAway() {
+        String overlap = """
+                100 1.1 asks plain/a 0
+                101 1.1 gets plain/a 0
+                300 2.1 asks plain/a 0
+                301 2.1 gets plain/a 0
+                302 2.1 leaves plain/a 0
+                400 1.1 leaves plain/a 0
+                """;
+        String explanation = "when the server restarted without its data";
+        assertThat(mild(overlap + "200 run breaks restart 0")).containsSubsequence(explanation, "<details>");
+        assertThat(mild(overlap + "350 run breaks restart 0")).doesNotContain(explanation);
+    }
+
+    private static String mild(String lines) {
+        return new MildTable(Comparison.of(Told.history(SetUp.SINGLE, lines))).html();
+    }
+
+    @Test
     void needsNothingElse() {
         assertThat(page()).doesNotContainPattern("(?i)\\b(src|href)=|url\\(|@import|https?:");
     }

@@ -34,6 +34,13 @@ final class PlanTest {
     }
 
     @Test
+    void faultsWithoutRoomInThePlanAreNamed() {
+        EnumSet<Fault> chosen = EnumSet.of(Fault.KILL, Fault.CUT, Fault.SLOW);
+        assertThat(Plan.unplanned(chosen, Plan.of(42, chosen, 3_000, 2_000))).containsExactly(Fault.CUT);
+        assertThat(Plan.unplanned(EnumSet.allOf(Fault.class), plan(42))).isEmpty();
+    }
+
+    @Test
     void theMildPhaseHasOnlyMildFaultsOfUpToFiveSeconds() {
         List<Plan.Step> steps = MildPlan.of(42, EnumSet.allOf(Fault.class), 30_000);
         assertThat(steps)
