@@ -6,7 +6,10 @@ import dev.holdfast.redis.connection.ServerUri;
 import dev.holdfast.rig.ChildJvm;
 import dev.holdfast.rig.ScratchFolder;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -49,7 +52,8 @@ public final class Workshop implements AutoCloseable {
 
     private void exit() {
         exiting = true;
-        Thread.setDefaultUncaughtExceptionHandler((_, _) -> {});
+        // For the stack traces of other threads, and for the library's warnings about the server that has ended.
+        System.setErr(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
         try {
             lastWords.run();
         } finally {

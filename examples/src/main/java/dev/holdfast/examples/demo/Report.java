@@ -100,10 +100,10 @@ final class Report {
         LiveState.Totals totals = last.totals();
         row("all", totals);
         out.printf(
-                "  %s accepted, %s rejected (out of stock), %s duplicates; %s orders per second on average%n",
+                "  %s accepted, %s rejected (out of stock), %s; %s orders per second on average%n",
                 number(totals.accepted()),
                 number(totals.rejected()),
-                number(totals.duplicates()),
+                Text.count(totals.duplicates(), "duplicate"),
                 last.figures().rate());
     }
 

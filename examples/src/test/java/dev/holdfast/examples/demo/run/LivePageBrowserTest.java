@@ -89,10 +89,11 @@ final class LivePageBrowserTest {
                 .contains(accounts);
         browser.click("#strip-table summary");
         browser.awaitTruth("document.querySelectorAll('#strip-table tbody tr').length === 4");
-        assertThat(texts(browser, "#strip-table td:nth-child(4)"))
-                .as("the bars of the paused worker end with their leases")
-                .filteredOn(valid -> Double.parseDouble(valid) < -10)
-                .hasSize(3);
+        assertThat(browser.run("return [...document.querySelectorAll('#strip-table tbody tr')]"
+                        + ".filter(({ cells }) => Math.round(cells[3].textContent - cells[2].textContent) === 2"
+                        + " && cells[4].textContent - cells[3].textContent > 10).length"))
+                .as("bars that end with their leases, and go on as thin ones")
+                .isEqualTo(3L);
         browser.assertLegible();
     }
 
