@@ -7,6 +7,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import me.tongfei.progressbar.ConsoleProgressBarConsumer;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
 import me.tongfei.progressbar.ProgressBarStyle;
@@ -56,6 +57,9 @@ public abstract class DemoCommand implements Callable<Integer> {
     /** Shows a progress bar on standard error until it is closed; it stays as it is then. */
     protected static ProgressBar bar(String task, long steps) {
         return new ProgressBarBuilder()
+                // A fixed width: to ask for the terminal's, JLine resets SIGINT, and Ctrl-C then skips the shutdown
+                // hooks.
+                .setConsumer(new ConsoleProgressBarConsumer(System.err, 79))
                 .setTaskName(task)
                 .setInitialMax(steps)
                 .setStyle(ProgressBarStyle.ASCII)

@@ -50,7 +50,6 @@ public final class CommandLineRun implements AutoCloseable {
     @Override
     public void close() {
         try {
-            // Several times: one that comes while the progress bar asks for the kind of terminal is lost.
             for (int second = 0; second < 60 && thread.isAlive(); second++) {
                 thread.interrupt();
                 thread.join(TimeUnit.SECONDS.toMillis(1));
