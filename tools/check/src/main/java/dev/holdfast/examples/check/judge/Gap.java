@@ -35,7 +35,7 @@ public record Gap(String lock, long from, long to, Optional<Disturbance> cause) 
         for (int i = lock.size() - 1; i >= 0; i--) {
             wanted[i] = Math.min(lock.get(i).asked, i + 1 < lock.size() ? wanted[i + 1] : RecordedHold.NEVER);
         }
-        long free = 0;
+        long free = lock.getFirst().from; // until then, the clients were still connecting
         for (int i = 0; i < lock.size(); i++) {
             RecordedHold hold = lock.get(i);
             long from = Math.max(free, wanted[i]);
