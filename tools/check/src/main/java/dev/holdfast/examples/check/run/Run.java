@@ -200,9 +200,9 @@ public final class Run implements AutoCloseable {
                 mended = millisSince(begun);
                 if (inflicted++ > 0) end = Math.max(millis, mended + Plan.QUIET_MILLIS / 2 + Plan.BREATH_MILLIS);
             } else {
-                String why = "it was planned for %s, but earlier faults took longer, and the run has to end quietly";
-                history.add(
-                        WHO, What.OMITS, step.fault().toString(), 0, why.formatted(Text.seconds(step.at() * 1_000)));
+                String why = "it was planned for " + Text.seconds(step.at() * 1_000)
+                        + ", but earlier faults took longer, and the run has to end quietly";
+                history.add(WHO, What.OMITS, step.fault().toString(), 0, why);
             }
         }
         awaitTime(begun, end, progress);

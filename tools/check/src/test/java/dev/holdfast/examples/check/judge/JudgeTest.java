@@ -270,7 +270,7 @@ final class JudgeTest {
                 420 run mends kill 1
                 """;
         Judge.Judgement prompt = Judge.judge(Told.history(SetUp.SINGLE, killed + held("2.1", 2300, 2600, 20)));
-        assertThat(prompt.gaps()).noneMatch(gap -> gap.to() > 400_000);
+        assertThat(prompt.gaps()).isEmpty();
         assertThat(prompt.lanes().getFirst().blocked()[150]).isGreaterThan(0.99);
 
         Judge.Judgement late = Judge.judge(Told.history(SetUp.SINGLE, killed + held("2.1", 3400, 3600, 20)));
