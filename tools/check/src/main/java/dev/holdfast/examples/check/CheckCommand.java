@@ -17,9 +17,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.LocalDateTime;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -273,13 +270,7 @@ public final class CheckCommand extends DemoCommand {
     }
 
     private Path folder() throws DemoException {
-        Path folder = out != null
-                ? out
-                : Path.of(
-                        "demo-runs",
-                        "check-"
-                                + DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT)
-                                        .format(LocalDateTime.now(ZoneId.systemDefault())));
+        Path folder = out != null ? out : results("check");
         try (Stream<Path> files = Files.exists(folder) ? Files.list(folder) : Stream.empty()) {
             if (files.findAny().isPresent()) {
                 throw refusal("--out must be a new or empty directory, but " + folder + " has files");

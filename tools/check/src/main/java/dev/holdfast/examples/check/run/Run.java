@@ -11,6 +11,7 @@ import dev.holdfast.examples.common.ClusterServers;
 import dev.holdfast.examples.common.DemoException;
 import dev.holdfast.examples.common.SentinelServers;
 import dev.holdfast.examples.common.Servers;
+import dev.holdfast.examples.common.Text;
 import dev.holdfast.examples.common.Workshop;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.rig.Launcher;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
@@ -66,7 +68,8 @@ public final class Run implements AutoCloseable {
         String prefix = "check-" + UUID.randomUUID().toString().substring(0, 8) + ':';
         servers = workshop.add(servers());
         keeper = new Keeper(workshop.connect(servers.uri(), UnaryOperator.identity()), prefix);
-        workshop.add(keeper::sweep);
+        // Our own servers end with the run. After Ctrl-C they are gone already, and a sweep would wait for them.
+        if (!servers.isOwn()) workshop.add(keeper::sweep);
         leaveConnectionsAloneIfNeeded();
         if (settings.mild() && settings.setUp() != SetUp.SINGLE) {
             omit(Fault.RESTART, "only a single server is restarted empty");
@@ -185,7 +188,9 @@ public final class Run implements AutoCloseable {
         long mended = 0;
         long end = millis;
         int inflicted = 0;
-        for (Plan.Step step : Plan.of(settings.seed(), faults, millis, LEASE_MILLIS)) {
+        List<Plan.Step> plan = Plan.of(settings.seed(), faults, millis, LEASE_MILLIS);
+        Plan.unplanned(faults, plan).forEach(fault -> omit(fault, "the run is too short; raise --seconds"));
+        for (Plan.Step step : plan) {
             awaitTime(begun, Math.max(step.at(), mended + Plan.BREATH_MILLIS), progress);
             // Where a failover took longer than planned, the last ones are left out: the end has to be quiet.
             // The first two are not, because some checks have nothing to judge without them.
@@ -194,6 +199,10 @@ public final class Run implements AutoCloseable {
                 breaker.inflict(step);
                 mended = millisSince(begun);
                 if (inflicted++ > 0) end = Math.max(millis, mended + Plan.QUIET_MILLIS / 2 + Plan.BREATH_MILLIS);
+            } else {
+                String why = "it was planned for " + Text.seconds(step.at() * 1_000)
+                        + ", but earlier faults took longer, and the run has to end quietly";
+                history.add(WHO, What.OMITS, step.fault().toString(), 0, why);
             }
         }
         awaitTime(begun, end, progress);
