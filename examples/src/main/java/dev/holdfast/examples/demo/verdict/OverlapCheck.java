@@ -45,7 +45,9 @@ public final class OverlapCheck {
         OverlapCheck check = new OverlapCheck(permits, lapse, outage);
         holds.stream().sorted(Comparator.comparingLong(Hold::entered)).forEach(check::add);
         String text = Text.count(holds.size(), "gateway call") + " with " + Text.count(permits, "permit");
-        return check.finding("semaphore limit kept", text + ", at most " + check.most + " at a time");
+        text += ", at most " + check.most + " at a time";
+        if (check.hasExplained()) text += ", including callers that had lost their permit";
+        return check.finding("semaphore limit kept", text);
     }
 
     /** Takes the holds name by name, in the order of their start. */

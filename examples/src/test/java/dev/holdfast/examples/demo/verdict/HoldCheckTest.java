@@ -161,6 +161,13 @@ final class HoldCheckTest {
     }
 
     @Test
+    void aSemaphoreSaysWhyItHadMoreCallersThanPermits() {
+        List<Hold> calls = List.of(lost(0, 0, 10_000, 50_000, true), hold("A", 0, 20_000, 40_000));
+        assertThat(OverlapCheck.ofSemaphore(1, calls, Lapse.NONE, Lapse.NONE).text())
+                .contains("1 permit, at most 2 at a time, including callers that had lost their permit;");
+    }
+
+    @Test
     void anOutageExplainsAnOverlapOnlyAfterItHasCostTheLease() {
         Lapse outage = new Lapse(5_000, 15_000);
         assertThat(passesBeside(outage, lost(1, 6_000, 10_000, 50_000, false), hold("A", 2, 20_000, 30_000)))
