@@ -283,7 +283,9 @@ public final class Run implements AutoCloseable {
         showing.lock();
         try {
             if (shown != null && shown.isOver()) return shown;
-            LiveState state = runState.state(phase, stock.latest(), verdict);
+            // The last reading is older than the totals, and Ctrl-C may have ended the server too.
+            List<LiveState.Counter> read = phase.equals("stopped") ? List.of() : stock.latest();
+            LiveState state = runState.state(phase, read, verdict);
             shown = state;
             watcher.accept(state);
             return state;

@@ -137,11 +137,11 @@ function lockRow({ account, holder, waiters }) {
 
 /** A chip for each permit, with its holder if it has one, and the waiters behind them. */
 function showSemaphore({ name, permits, calls, holders, expired, waiters }) {
-  at('permits').textContent = `at most ${permits} gateway calls at a time, ${grouped(calls)} so far; holders ← waiters`;
+  at('permits').textContent = `${permits} permits, ${grouped(calls)} gateway calls so far; holders ← waiters`;
   const chips = [
     ...expired.map(holder => chip(holder, 'expired', 'expired')),
     ...holders.map(holderChip),
-    ...Array.from({ length: permits - holders.length }, () => make('span', 'chip', 'free')),
+    ...Array.from({ length: permits - holders.length }, () => make('span', 'chip', waiters.length ? 'grant pending' : 'free')),
   ];
   at('semaphore').replaceChildren(queueRow(name, chips, holders, waiters));
 }
@@ -198,7 +198,7 @@ function show(state) {
   showFigures(state);
   showWorkers(state);
   showSemaphore(state.semaphore);
-  fill('counters', state.counters.map(counterRow), 'not read yet');
+  fill('counters', state.counters.map(counterRow), state.phase === 'stopped' ? 'no final values: the run was stopped' : 'not read yet');
   fill('queues', state.queues.map(lockRow), 'no waiters');
   fill('events', state.events.slice().reverse().map(eventRow), 'no events yet');
   at('omitted').textContent = state.omitted;

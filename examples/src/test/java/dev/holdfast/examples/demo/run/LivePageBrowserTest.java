@@ -9,6 +9,8 @@ import dev.holdfast.examples.demo.orders.OrderFile;
 import dev.holdfast.examples.demo.worker.FromWorker.Holding;
 import dev.holdfast.examples.demo.worker.FromWorker.Lost;
 import dev.holdfast.examples.demo.worker.FromWorker.PermitAcquired;
+import dev.holdfast.examples.demo.worker.FromWorker.PermitReleased;
+import dev.holdfast.examples.demo.worker.FromWorker.PermitRequested;
 import dev.holdfast.examples.demo.worker.FromWorker.Waiting;
 import dev.holdfast.lock.spi.TimeSource;
 import dev.holdfast.rig.Ports;
@@ -53,6 +55,7 @@ final class LivePageBrowserTest {
             browser.width(1280);
             browser.open(page.url());
             aPausedHolderExpires(browser, runState, show);
+            noPermitIsCalledFreeWhileAThreadWaits(browser, runState, show);
             namesAndDurationsFit(browser);
             listsEveryFaultAndSaysWhatItOmits(browser, runState, show);
             freezeCanBeUndoneWithoutANewState(browser, show);
@@ -95,6 +98,16 @@ final class LivePageBrowserTest {
                 .as("bars that end with their leases, and go on as thin ones")
                 .isEqualTo(3L);
         browser.assertLegible();
+    }
+
+    /** The server may have granted it to a paused thread, which cannot report that. */
+    private static void noPermitIsCalledFreeWhileAThreadWaits(Chromium browser, RunState runState, Runnable show) {
+        long now = TimeSource.system().nanos();
+        runState.received(2, new PermitReleased(3, now, true));
+        runState.received(2, new PermitRequested(3, now));
+        show.run();
+        browser.awaitTruth("document.querySelector('#semaphore .holder') === null");
+        assertThat(browser.text("#semaphore .chips")).contains("grant pending").doesNotContain("free");
     }
 
     private static void namesAndDurationsFit(Chromium browser) {
@@ -188,6 +201,7 @@ final class LivePageBrowserTest {
         browser.awaitTruth("document.querySelector('#phase.stopped') !== null");
         assertThat(texts(browser, ".worker .state")).doesNotContain("running", "done");
         assertThat(texts(browser, "tr.holding, tr.waiting, .chip.holder")).isEmpty();
+        assertThat(texts(browser, "#counters li")).containsExactly("no final values: the run was stopped");
         assertThat(demo.printed())
                 .contains("3 (dead)", "final page: ")
                 .endsWith("The run was stopped, so nothing was checked.\n")
