@@ -14,6 +14,7 @@ import dev.holdfast.examples.demo.worker.FromWorker.Waiting;
 import dev.holdfast.lock.spi.TimeSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -315,7 +316,8 @@ final class RunState {
             long now = time.nanos();
             double elapsed = seconds(Math.min(now, finished));
             LiveState.Totals totals = all.totals();
-            List<LiveState.Stretch> open = open(now);
+            Map<String, LiveState.Holder> holders = WaitQueues.holders(workers, now);
+            List<LiveState.Stretch> open = open(now, holders);
             LiveState state = new LiveState(
                     phase,
                     elapsed,
@@ -327,7 +329,7 @@ final class RunState {
                             Text.millis(totals.waits().p50()),
                             Text.millis(totals.waits().p99())),
                     workers.stream()
-                            .map(worker -> worker.view(facts.threads(), now))
+                            .map(worker -> worker.view(facts.threads(), now, holders))
                             .toList(),
                     events.events(),
                     events.omitted(),
@@ -335,7 +337,7 @@ final class RunState {
                     lines.lanes(),
                     lines.takeFresh(),
                     open,
-                    WaitQueues.of(workers, now),
+                    WaitQueues.of(workers, holders),
                     counters,
                     gateway.view(workers, now),
                     verdict);
@@ -345,11 +347,12 @@ final class RunState {
     }
 
     /** The holds to draw that have not ended. Each lock of a paused worker gets a lane. */
-    private List<LiveState.Stretch> open(long now) {
+    private List<LiveState.Stretch> open(long now, Map<String, LiveState.Holder> holders) {
         List<LiveState.Stretch> open = new ArrayList<>();
         for (WorkerState worker : workers) {
             if (worker.ended) continue;
             for (Holding hold : worker.holds.values()) {
+                if (worker.isSuperseded(hold, now, holders)) continue;
                 if (!worker.isRunning()) lines.trouble(hold.account(), seconds(now));
                 long valid = worker.hasExpired(hold, now) ? hold.until() : now;
                 if (lines.isShown(hold.account())) open.add(stretch(worker, hold, valid, now, "open"));

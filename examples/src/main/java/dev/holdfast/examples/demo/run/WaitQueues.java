@@ -7,10 +7,10 @@ import dev.holdfast.examples.demo.worker.FromWorker.Holding;
 import dev.holdfast.examples.demo.worker.FromWorker.Waiting;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /** Works out who waits for which lock, and who holds it, from what the threads have reported. */
 final class WaitQueues {
@@ -22,7 +22,7 @@ final class WaitQueues {
     private WaitQueues() {}
 
     /** The longest queues. A paused thread cannot take its turn, so it is in none. */
-    static List<Queue> of(List<WorkerState> workers, long now) {
+    static List<Queue> of(List<WorkerState> workers, Map<String, Holder> holders) {
         Map<String, List<Caller>> waiters = new TreeMap<>();
         workers.stream()
                 .filter(WorkerState::isRunning)
@@ -33,22 +33,21 @@ final class WaitQueues {
         return waiters.entrySet().stream()
                 .sorted(Comparator.comparingInt(queue -> -queue.getValue().size()))
                 .limit(SHOWN)
-                .map(queue -> new Queue(queue.getKey(), holder(workers, queue.getKey(), now), queue.getValue()))
+                .map(queue -> new Queue(queue.getKey(), holders.get(queue.getKey()), queue.getValue()))
                 .toList();
     }
 
-    /** The newest holder whose lease has not expired: the report of an earlier one's release may be on its way. */
-    private static @Nullable Holder holder(List<WorkerState> workers, String account, long now) {
-        Holder holder = null;
-        long newest = Long.MIN_VALUE;
+    /** Each lock's newest holder whose lease has not expired: the report of an earlier one's release may be on its way. */
+    static Map<String, Holder> holders(List<WorkerState> workers, long now) {
+        Map<String, Holder> holders = new HashMap<>();
+        Map<String, Long> newest = new HashMap<>();
         for (WorkerState worker : workers) {
             for (Holding hold : worker.holds.values()) {
-                if (hold.account().equals(account) && !worker.hasExpired(hold, now) && hold.at() > newest) {
-                    holder = worker.holder(hold.thread());
-                    newest = hold.at();
+                if (!worker.hasExpired(hold, now) && newest.merge(hold.account(), hold.at(), Math::max) == hold.at()) {
+                    holders.put(hold.account(), worker.holder(hold.thread()));
                 }
             }
         }
-        return holder;
+        return holders;
     }
 }

@@ -62,19 +62,24 @@ final class WorkerState {
         return now >= permit.until() && wasPausedSince(permit.requested());
     }
 
+    /** Whether a later holder has reported first. The hold is then not shown; the verdict still checks it for overlaps. */
+    boolean isSuperseded(Holding hold, long now, Map<String, LiveState.Holder> holders) {
+        return !hasExpired(hold, now) && !holder(hold.thread()).equals(holders.get(hold.account()));
+    }
+
     LiveState.Holder holder(int thread) {
         return new LiveState.Holder(worker, thread, state);
     }
 
-    LiveState.Worker view(int size, long now) {
+    LiveState.Worker view(int size, long now, Map<String, LiveState.Holder> holders) {
         List<LiveState.Thread> views = IntStream.rangeClosed(1, size)
-                .mapToObj(number -> ended ? idle(number) : thread(number, now))
+                .mapToObj(number -> ended ? idle(number) : thread(number, now, holders))
                 .toList();
         return new LiveState.Worker(worker, pid, state, tally.totals(), views);
     }
 
-    private LiveState.Thread thread(int thread, long now) {
-        if (holds.get(thread) instanceof Holding hold) {
+    private LiveState.Thread thread(int thread, long now, Map<String, LiveState.Holder> holders) {
+        if (holds.get(thread) instanceof Holding hold && !isSuperseded(hold, now, holders)) {
             String phase = hasExpired(hold, now) ? "expired" : "holding";
             String token = Long.toString(hold.token());
             return new LiveState.Thread(thread, phase, hold.account(), token, (now - hold.at()) / 1e9);

@@ -58,6 +58,21 @@ final class RunStateTest {
         assertThat(result.waits().p50()).isBetween(4_990L, 5_010L);
     }
 
+    @Test
+    void aLockIsShownWithOneHolderWhileTheReportOfAReleaseIsOnItsWay() {
+        runState.received(1, holding(1, "A", 7));
+        runState.received(2, new Holding(1, "O-8", "A", 8, 400, 1_300, 0, "HAND_OVER"));
+        LiveState state = state();
+        assertThat(state.workers())
+                .extracting(worker -> worker.threads().getFirst().phase())
+                .containsExactly("idle", "holding");
+        assertThat(state.open()).extracting(LiveState.Stretch::worker).containsExactly(2);
+        runState.received(1, leaving(1, Outcome.ACCEPTED, 500, true));
+        assertThat(audited)
+                .as("a real overlap still reaches the verdict")
+                .containsExactly(new Hold("O-7", "A", 7, 1, 1, 100, 500, 500, false));
+    }
+
     /** Workers that are there first already work; how long the others took to start would be a time beyond the run's end. */
     @Test
     void whatHappensBeforeAllWorkersAreThereIsAtTheStart() {
