@@ -1,7 +1,13 @@
 package dev.holdfast.examples.common;
 
 import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
 import java.util.concurrent.Callable;
+import me.tongfei.progressbar.ConsoleProgressBarConsumer;
 import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
 import me.tongfei.progressbar.ProgressBarStyle;
@@ -42,9 +48,18 @@ public abstract class DemoCommand implements Callable<Integer> {
         return spec().commandLine().getOut();
     }
 
+    /** The default directory for the results of a run that begins now. */
+    protected static Path results(String command) {
+        DateTimeFormatter time = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT);
+        return Path.of("demo-runs", command + '-' + time.format(LocalDateTime.now(ZoneId.systemDefault())));
+    }
+
     /** Shows a progress bar on standard error until it is closed; it stays as it is then. */
     protected static ProgressBar bar(String task, long steps) {
         return new ProgressBarBuilder()
+                // A fixed width: to ask for the terminal's, JLine resets SIGINT, and Ctrl-C then skips the shutdown
+                // hooks.
+                .setConsumer(new ConsoleProgressBarConsumer(System.err, 79))
                 .setTaskName(task)
                 .setInitialMax(steps)
                 .setStyle(ProgressBarStyle.ASCII)
