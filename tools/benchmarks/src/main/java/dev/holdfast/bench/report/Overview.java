@@ -93,7 +93,7 @@ public final class Overview {
                     GENERAL_RATES.stream(), VirtualTable.cells().stream().map(cell -> new Row(cell.id(), cell.title())))
             .toList();
 
-    /** The works of {@link #RATES} that the performance page shows. */
+    /** The works of {@link #RATES} that the performance page shows. They include all that the README quotes. */
     private static final List<String> MAIN_WORKS = List.of(
             "uncontended-1",
             "uncontended-16",
@@ -104,7 +104,10 @@ public final class Overview {
             "free-permit",
             "semaphore",
             "increment-1",
-            "increment-64");
+            "increment-64",
+            "uncontended-1+",
+            "uncontended-16+",
+            "jvms-1-0ms+");
 
     private static final List<Row> COSTS = List.of(
             new Row("jvms-1-0ms+", "Median gap when the lock moves to another JVM", Metric.HANDOVER),
