@@ -103,7 +103,7 @@ class ForgetfulServersTest {
             + " holder, and the next token is greater")
     void aPrimaryThatRestartsEmpty() throws Exception {
         ReplicatedServers servers = opened(ReplicatedServers.start(1));
-        Locks locks = locks(servers.primary().uri());
+        Locks locks = withoutGracePeriod(servers.primary().uri());
         LockLease held = locks.lock(NAME, LONG).acquire();
         awaitEqual(servers, "lock");
         servers.primary().kill();
@@ -121,7 +121,7 @@ class ForgetfulServersTest {
     void aTruncatedAppendOnlyFileLosesOnlyTheLatestData(@TempDir Path folder) throws Exception {
         RedisServer server =
                 opened(RedisServer.start("--appendonly", "yes", "--appendfsync", "no", "--dir", folder.toString()));
-        Locks locks = locks(server.uri());
+        Locks locks = withoutGracePeriod(server.uri());
         LockLease kept = locks.lock("kept", LONG).acquire();
         token(locks);
         Path file = appendOnlyFile(folder);
@@ -293,6 +293,14 @@ class ForgetfulServersTest {
     private Locks locks(String uri, Duration patience) {
         return opened(Locks.builder(RedisLeaseStore.owning(connect(uri)))
                 .patience(patience)
+                .build());
+    }
+
+    /** By default a holder reclaims its lock after a restart. */
+    private Locks withoutGracePeriod(String uri) {
+        return opened(Locks.builder(RedisLeaseStore.owning(connect(uri)))
+                .patience(Duration.ofSeconds(20))
+                .gracePeriod(Duration.ZERO)
                 .build());
     }
 
