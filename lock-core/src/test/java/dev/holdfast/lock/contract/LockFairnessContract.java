@@ -173,9 +173,14 @@ public abstract class LockFairnessContract extends Contract {
         CompletionStage<?> last = queue(peer(), "last");
         fixture.passes(Duration.ofMillis(waited));
         still.standStill();
+        // A poll that reaches the store after the release would confirm the grant.
+        fixture.eventually(
+                "its last poll is answered",
+                () -> still.wire().answered(Verb.ACQUIRE) == still.wire().count(Verb.ACQUIRE));
         long began = fixture.time().nanos();
         lease.close();
         LockLease overtaking = await(next);
+        assertThat(order).as("served during the pause").isEmpty();
         inTime(Duration.ofMillis(100).minus(fixture.slack()), began);
         int asked = still.wire().count(Verb.ACQUIRE);
         still.goOn();
