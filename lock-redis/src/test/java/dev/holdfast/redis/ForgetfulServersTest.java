@@ -100,7 +100,7 @@ class ForgetfulServersTest {
 
     @Test
     @DisplayName("a primary that restarts without data also empties its replica: the loss is reported to the"
-            + " holder, and the next token is greater")
+            + " holder that has no grace period, and the next token is greater")
     void aPrimaryThatRestartsEmpty() throws Exception {
         ReplicatedServers servers = opened(ReplicatedServers.start(1));
         Locks locks = withoutGracePeriod(servers.primary().uri());
@@ -117,7 +117,7 @@ class ForgetfulServersTest {
 
     @Test
     @DisplayName("a server that lost the end of its file has forgotten the last grant: the loss is reported to"
-            + " the holder, and the next token is greater")
+            + " the holder that has no grace period, and the next token is greater")
     void aTruncatedAppendOnlyFileLosesOnlyTheLatestData(@TempDir Path folder) throws Exception {
         RedisServer server =
                 opened(RedisServer.start("--appendonly", "yes", "--appendfsync", "no", "--dir", folder.toString()));
