@@ -9,10 +9,10 @@ import io.lettuce.core.resource.Delay;
 import io.lettuce.core.resource.NettyCustomizer;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
@@ -74,6 +74,8 @@ final class Reconnector extends ChannelInitializer<Channel> {
         RedisHandshakeHandler handshake = channel.pipeline().get(RedisHandshakeHandler.class);
         if (replaced == null || handshake == null) return;
         channel.pipeline().remove(replaced);
+        channel.pipeline()
+                .addBefore(channel.pipeline().context(CommandHandler.class).name(), null, new QuietIoErrors());
         if (watchdog != null) return;
         channel.pipeline().addLast(new RecordServer());
         handshake.channelInitialized().thenRun(() -> {
@@ -85,8 +87,6 @@ final class Reconnector extends ChannelInitializer<Channel> {
     /** Reconnects when this channel, whose handshake is complete, closes. */
     private void watch(Channel channel) {
         channel.closeFuture().addListener(closed -> schedule(channel.eventLoop(), 1));
-        ChannelHandlerContext commands = channel.pipeline().context(CommandHandler.class);
-        if (commands != null) channel.pipeline().addBefore(commands.name(), null, new CloseOnIoError());
     }
 
     private String address() {
@@ -154,17 +154,48 @@ final class Reconnector extends ChannelInitializer<Channel> {
         }
     }
 
-    /** Keeps a connection reset from Lettuce's handler, which would log it on the event loop. */
-    private final class CloseOnIoError extends ChannelInboundHandlerAdapter {
+    /**
+     * Keeps I/O errors from Lettuce, which would log them on the event loop. Errors of the handshake pass, because they explain
+     * a failed connect and are not logged.
+     */
+    private final class QuietIoErrors extends ChannelDuplexHandler {
+
+        private boolean established;
+
+        /** Lettuce holds this event back until the handshake is complete. */
+        @Override
+        public void channelActive(ChannelHandlerContext context) {
+            established = true;
+            context.fireChannelActive();
+        }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            if (cause instanceof IOException) {
+            if (isBroken(cause)) {
                 LOG.log(Level.INFO, "the connection to {0} broke: {1}", address(), cause);
                 context.close();
             } else {
                 context.fireExceptionCaught(cause);
             }
+        }
+
+        /** Lettuce handles all failed writes alike, but never logs a closed channel. */
+        @Override
+        public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+            context.write(message).addListener(written -> {
+                if (written.isSuccess()) {
+                    promise.trySuccess();
+                } else if (isBroken(written.cause())) {
+                    LOG.log(Level.DEBUG, "cannot write to {0}: {1}", address(), written.cause());
+                    promise.tryFailure(new ClosedChannelException());
+                } else {
+                    promise.tryFailure(written.cause());
+                }
+            });
+        }
+
+        private boolean isBroken(Throwable cause) {
+            return established && cause instanceof IOException;
         }
     }
 }
