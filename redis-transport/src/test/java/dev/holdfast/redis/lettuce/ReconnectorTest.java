@@ -14,6 +14,7 @@ import io.lettuce.core.RedisException;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.Delay;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
@@ -43,6 +45,10 @@ class ReconnectorTest {
 
     private static final Script PING = Script.of("ping", "return {'pong'}");
 
+    /** As Netty's native transport words it. Lettuce is silent only about the English messages of NIO. */
+    private static final String BROKEN_PIPE = "sendAddress(..) failed: Broken pipe";
+
+    private final AtomicInteger writesToFail = new AtomicInteger();
     private final CompletableFuture<Boolean> unblocked = new CompletableFuture<>();
     private final Set<String> loggingThreads = ConcurrentHashMap.newKeySet();
 
@@ -66,6 +72,10 @@ class ReconnectorTest {
                 .handle((reply, failure) -> failure == null)
                 .toCompletableFuture()
                 .join();
+    }
+
+    private static void close(Channel channel) {
+        var _ = channel.close();
     }
 
     private static Thread eventLoopOf(RedisTransport transport) {
@@ -114,41 +124,51 @@ class ReconnectorTest {
     /** The second failure hits the command that restores the subscription, which is the first one after the handshake. */
     @Test
     void aConnectionComesBackAfterFailedWritesWhileTheLogIsBlocked() {
-        AtomicInteger failures = new AtomicInteger();
-        ClientResources resources = ManagedClient.resources()
-                .nettyCustomizer(Reconnector.installing(
-                        Delay.constant(Duration.ofMillis(10)),
-                        channel -> channel.pipeline().addFirst(new BreakOn("SUBSCRIBE", failures))))
-                .build();
-        try (RedisServer server = RedisServer.start();
-                RedisClient client = RedisClient.create(resources, server.uri())) {
-            client.setOptions(ManagedClient.withRequiredOptions(ClientOptions.create()));
+        withFailingWrites("SUBSCRIBE", ReconnectorTest::close, client -> {
             var connection = client.connectPubSub();
             connection.sync().subscribe("first");
             whileTheLogIsBlocked(() -> {
-                failures.set(2);
+                writesToFail.set(2);
                 var _ = connection.async().subscribe("second");
                 Awaitility.await()
                         .atMost(Duration.ofSeconds(20))
                         .ignoreException(RedisException.class)
-                        .until(() ->
-                                failures.get() < 0 && connection.sync().ping().equals("PONG"));
+                        .until(() -> writesToFail.get() < 0
+                                && connection.sync().ping().equals("PONG"));
             });
-        } finally {
-            resources.shutdown(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
-        }
+        });
+    }
+
+    /** The channel stays open, because closing it would end the command too. */
+    @Test
+    void aCommandWhoseWriteHasFailedDoesNotWaitForAReply() {
+        withFailingWrites("ECHO", _ -> {}, client -> {
+            writesToFail.set(1);
+            var reply = client.connect().async().echo("lost");
+            Awaitility.await().atMost(Duration.ofSeconds(20)).until(reply::isDone);
+            assertThat(writesToFail.get()).isNotPositive();
+        });
     }
 
     @Test
     void aFailedWriteOfTheHandshakeKeepsItsCause() {
+        writesToFail.set(1);
+        withFailingWrites(
+                "HELLO",
+                ReconnectorTest::close,
+                client -> assertThatThrownBy(client::connect).hasStackTraceContaining(BROKEN_PIPE));
+    }
+
+    private void withFailingWrites(String command, Consumer<Channel> afterFailure, Consumer<RedisClient> body) {
         ClientResources resources = ManagedClient.resources()
                 .nettyCustomizer(Reconnector.installing(
                         Delay.constant(Duration.ofMillis(10)),
-                        channel -> channel.pipeline().addFirst(new BreakOn("HELLO", new AtomicInteger(1)))))
+                        channel -> channel.pipeline().addFirst(new FailWrites(command, afterFailure))))
                 .build();
         try (RedisServer server = RedisServer.start();
                 RedisClient client = RedisClient.create(resources, server.uri())) {
-            assertThatThrownBy(client::connect).hasStackTraceContaining(BreakOn.MESSAGE);
+            client.setOptions(ManagedClient.withRequiredOptions(ClientOptions.create()));
+            body.accept(client);
         } finally {
             resources.shutdown(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
         }
@@ -166,26 +186,23 @@ class ReconnectorTest {
         }
     }
 
-    /** Fails writes of a command as Netty's native transport does. Lettuce is silent only about NIO's English messages. */
-    private static final class BreakOn extends ChannelOutboundHandlerAdapter {
-
-        static final String MESSAGE = "sendAddress(..) failed: Broken pipe";
+    private final class FailWrites extends ChannelOutboundHandlerAdapter {
 
         private final String command;
-        private final AtomicInteger remaining;
+        private final Consumer<Channel> afterFailure;
 
-        BreakOn(String command, AtomicInteger remaining) {
+        FailWrites(String command, Consumer<Channel> afterFailure) {
             this.command = command;
-            this.remaining = remaining;
+            this.afterFailure = afterFailure;
         }
 
         @Override
         public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
             if (((ByteBuf) message).toString(StandardCharsets.UTF_8).contains(command)
-                    && remaining.getAndDecrement() > 0) {
+                    && writesToFail.getAndDecrement() > 0) {
                 ReferenceCountUtil.release(message);
-                promise.setFailure(new IOException(MESSAGE));
-                var _ = context.close();
+                promise.setFailure(new IOException(BROKEN_PIPE));
+                afterFailure.accept(context.channel());
             } else {
                 var _ = context.write(message, promise);
             }
