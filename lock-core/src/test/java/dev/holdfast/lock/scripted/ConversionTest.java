@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.holdfast.lock.DistributedReadWriteLock;
 import dev.holdfast.lock.LockLease;
+import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.OutcomeUnknownException;
 import dev.holdfast.lock.scripted.ScriptedStore.Question;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConversionTest extends Scripted {
 
     private final DistributedReadWriteLock lock = locks.readWriteLock(NAME).withOptions(AUTOMATIC);
+    private final CompletableFuture<LockLease> upgraded = new CompletableFuture<>();
 
     private LockLease held(boolean writes) {
         CompletableFuture<LockLease> asked =
@@ -81,6 +83,38 @@ class ConversionTest extends Scripted {
         lease.close();
         assertThat(List.of(store.next("leave").owner(), store.next("leave").owner()))
                 .containsExactlyInAnyOrder(asked.owner(), asked.next());
+    }
+
+    /** Returns the upgrade, during which a renewal has been refused. */
+    private Question refuseARenewalDuringAnUpgrade(LockLease reader) {
+        after(LEASE.dividedBy(3));
+        Question renewal = store.next("renew");
+        var _ = lock.tryUpgradeAsync(reader).thenAccept(writer -> upgraded.complete(writer.orElseThrow()));
+        Question upgrade = store.next("convert");
+        renewal.is(false);
+        assertThat(reader.isHeld()).isTrue();
+        return upgrade;
+    }
+
+    @Test
+    void aLossDuringAConversionThatIsNotExecutedIsReportedSoon() {
+        LockLease reader = held(false);
+        refuseARenewalDuringAnUpgrade(reader).turnedAway();
+        after(Duration.ofMillis(100));
+        store.next("renew").is(false);
+        assertThat(reader.whenLost().toCompletableFuture()).isCompletedWithValue(LossCause.REFUSED);
+    }
+
+    @Test
+    void refusalsThatASlowConversionCausesAreNoLoss() {
+        LockLease reader = held(false);
+        Question upgrade = refuseARenewalDuringAnUpgrade(reader);
+        after(Duration.ofMillis(100));
+        store.next("renew").is(false);
+        upgrade.granted(9);
+        after(Duration.ofSeconds(5));
+        store.nothing();
+        assertThat(got(upgraded).isHeld()).isTrue();
     }
 
     @Test
