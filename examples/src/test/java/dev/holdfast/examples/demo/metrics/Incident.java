@@ -69,6 +69,8 @@ final class Incident implements AutoCloseable {
                         .transport(transport -> MeteredTransport.around(wrapper.apply(transport), registry)))
                 .connect());
         acquire(holdfast.lock("warm-up")).close();
+        // A script's first round trips are recorded after its reply, and must not count as part of the incident.
+        until(() -> scrape().max("holdfast_redis_roundtrip_seconds_count{script=\"lock_leave\"") > 0);
         begin();
         return holdfast;
     }
