@@ -105,6 +105,23 @@ class ConversionTest extends Scripted {
         assertThat(reader.whenLost().toCompletableFuture()).isCompletedWithValue(LossCause.REFUSED);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aReconnectDuringAConversionRevalidatesTheLease(boolean isExecuted) {
+        LockLease reader = held(false);
+        var writer = lock.tryUpgradeAsync(reader).toCompletableFuture();
+        Question upgrade = store.next("convert");
+        store.resumed();
+        after(Duration.ofMillis(10));
+        Question renewal = store.next("renew");
+        if (isExecuted) upgrade.granted(9);
+        else upgrade.turnedAway();
+        renewal.is(false);
+        assertThat(reader.whenLost().toCompletableFuture().getNow(null))
+                .isEqualTo(isExecuted ? null : LossCause.REFUSED);
+        if (isExecuted) assertThat(got(writer).orElseThrow().isHeld()).isTrue();
+    }
+
     @Test
     void refusalsThatASlowConversionCausesAreNoLoss() {
         LockLease reader = held(false);
