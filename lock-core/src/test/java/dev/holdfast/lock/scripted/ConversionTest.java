@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.holdfast.lock.DistributedReadWriteLock;
+import dev.holdfast.lock.LeaseLostException;
 import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.LossCause;
 import dev.holdfast.lock.OutcomeUnknownException;
@@ -97,12 +98,23 @@ class ConversionTest extends Scripted {
     }
 
     @Test
-    void aLossDuringAConversionThatIsNotExecutedIsReportedSoon() {
+    void aLossDuringAConversionThatIsNotExecutedIsReportedBeforeTheCallerCanRetry() {
         LockLease reader = held(false);
-        refuseARenewalDuringAnUpgrade(reader).turnedAway();
-        after(Duration.ofMillis(100));
-        store.next("renew").is(false);
+        Question upgrade = refuseARenewalDuringAnUpgrade(reader);
+        upgrade.turnedAway();
         assertThat(reader.whenLost().toCompletableFuture()).isCompletedWithValue(LossCause.REFUSED);
+        assertThatThrownBy(() -> lock.tryUpgrade(reader)).isInstanceOf(LeaseLostException.class);
+    }
+
+    @Test
+    void aConversionThatIsNotExecutedKeepsALeaseThatWasRenewedMeanwhile() {
+        LockLease reader = held(false);
+        var _ = lock.tryUpgradeAsync(reader);
+        Question upgrade = store.next("convert");
+        after(LEASE.dividedBy(3));
+        store.next("renew").is(true);
+        upgrade.turnedAway();
+        assertThat(reader.isHeld()).isTrue();
     }
 
     @ParameterizedTest
@@ -126,7 +138,7 @@ class ConversionTest extends Scripted {
     void refusalsThatASlowConversionCausesAreNoLoss() {
         LockLease reader = held(false);
         Question upgrade = refuseARenewalDuringAnUpgrade(reader);
-        after(Duration.ofMillis(100));
+        after(LEASE.dividedBy(10));
         store.next("renew").is(false);
         upgrade.granted(9);
         after(Duration.ofSeconds(5));
