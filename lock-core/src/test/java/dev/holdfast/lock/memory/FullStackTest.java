@@ -3,6 +3,7 @@ package dev.holdfast.lock.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.holdfast.lock.Lease;
+import dev.holdfast.lock.LockLease;
 import dev.holdfast.lock.Locks;
 import dev.holdfast.lock.internal.Mutex;
 import dev.holdfast.lock.spi.TimeSource;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -74,6 +76,33 @@ class FullStackTest {
                         .isPresent();
             }
             for (Lease lease : leases) lease.close();
+        }
+    }
+
+    @Test
+    void anUpgradeThatOverflowsCanBeRepeated() throws Exception {
+        VirtualTime time = new VirtualTime();
+        try (Locks locks =
+                Locks.builder(new InMemoryLeaseStore(time)).time(time).build()) {
+            // Links the call's lambdas.
+            var first = locks.readWriteLock("first");
+            first.tryUpgrade(first.readLock().acquire()).orElseThrow().close();
+            LockLease[] readers = new LockLease[DEPTHS];
+            CompletionStage<?>[] upgrades = new CompletionStage<?>[DEPTHS];
+            callAtEachDepth(DEPTHS, room -> {
+                var lock = locks.readWriteLock("job" + room);
+                readers[room] = lock.readLock().acquireUninterruptibly();
+                return () -> upgrades[room] = lock.tryUpgradeAsync(readers[room]);
+            });
+            time.settle();
+            assertThat(upgrades).as("upgrades, null if they overflowed").containsNull();
+            for (int i = 0; i < DEPTHS; i++) {
+                if (upgrades[i] != null) assertThat(upgrades[i]).as("job" + i).isCompleted();
+                else
+                    assertThat(locks.readWriteLock("job" + i).tryUpgrade(readers[i]))
+                            .as("job" + i)
+                            .isPresent();
+            }
         }
     }
 
